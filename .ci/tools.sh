@@ -1,0 +1,41 @@
+# What .ci/run and .ci/outside share. Sourced by them.
+
+die() {
+    echo "ci: $*" >&2
+    exit 1
+}
+
+# The JDK homes of a machine are wherever it puts them; the file "release" in each tells its version.
+jdk_home() {
+    local wanted=$1 home
+    for home in "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+        if [ -x "$home/bin/javac" ] && grep -q "^JAVA_VERSION=\"$wanted[.\"]" "$home/release" 2>/dev/null; then
+            echo "$home"
+            return 0
+        fi
+    done
+    return 1
+}
+
+# install_missing COMMAND=PACKAGE...: installs what the build needs. The commands named are installed too where that is
+# possible; without them, tests are skipped.
+install_missing() {
+    local missing=() tool
+    command -v git >/dev/null || missing+=(git)
+    command -v mvn >/dev/null || missing+=(maven)
+    jdk_home 17 >/dev/null || missing+=(openjdk-17-jdk-headless)
+    if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
+        for tool; do
+            command -v "${tool%%=*}" >/dev/null || missing+=("${tool#*=}")
+        done
+    fi
+    [ ${#missing[@]} -gt 0 ] || return 0
+    if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null; then
+        die "missing: ${missing[*]}. Install them, or run as root on a Debian-like system to have them installed."
+    fi
+    echo "ci: installing ${missing[*]}"
+    export DEBIAN_FRONTEND=noninteractive
+    apt-get update -qq
+    apt-get install -y -qq "${missing[@]}"
+    command -v mvn >/dev/null || die "apt-get has installed ${missing[*]}, but there is still no mvn on the PATH"
+}
