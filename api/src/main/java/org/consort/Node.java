@@ -41,7 +41,10 @@ public interface Node extends AutoCloseable {
     /** The group of this name. */
     Optional<Group> group(String name);
 
-    /** Leaves all groups in good order, waits for at most five seconds, then closes transports and threads. */
+    /**
+     * Leaves all groups in good order, waits for at most five seconds, then closes transports and threads. If a callback of a group calls this, it does not
+     * wait: the node closes after the callback.
+     */
     @Override
     void close();
 

@@ -1,8 +1,10 @@
 package org.consort.control;
 
+import static java.util.Objects.requireNonNull;
+
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.consort.spi.Utf8;
 
 /**
  * A change to be submitted.
@@ -30,6 +32,8 @@ public record Change(
      */
     public Change {
         TypeName.check("change type", type);
+        requireNonNull(target, "target");
+        requireNonNull(rule, "rule");
         if (argument.remaining() > ARGUMENT_LIMIT) {
             throw new IllegalArgumentException("change of type '" + type + "': argument of " + argument.remaining()
                     + " bytes; the limit is " + ARGUMENT_LIMIT + ": refer to larger data by name");
@@ -47,7 +51,7 @@ public record Change(
 
     /** The same, with a UTF-8 text as the argument. */
     public static Change of(String type, String argument) {
-        return of(type, ByteBuffer.wrap(argument.getBytes(StandardCharsets.UTF_8)));
+        return of(type, ByteBuffer.wrap(Utf8.encode(argument)));
     }
 
     /** The same at other members. */

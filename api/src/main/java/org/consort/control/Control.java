@@ -33,7 +33,7 @@ public interface Control {
      * @param type 1 to 64 characters of {@code [A-Za-z0-9._-]}; names that begin with {@code consort.} are Consort's own
      * @throws IllegalArgumentException if the name is not a name
      * @throws IllegalStateException if the type has a handler at this member, or changes were missed because it had none for
-     *     too long
+     *     too long, or the group already has 1,024 other types
      */
     Registration register(String type, Handler handler);
 

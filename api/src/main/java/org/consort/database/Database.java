@@ -82,16 +82,20 @@ public interface Database {
      * Runs an interactive transaction: its body reads before it decides what to write. The body reads one revision, which
      * contains everything that was acknowledged anywhere before the call. The commit checks that what the body has read has
      * not changed. If somebody else has written it in the meantime, the transaction waits until the others that
-     * touch the same rows are done, for a second at most, and the body runs again, as often as {@code database.transact.attempts}
+     * touch the same rows are done, for about a minute at most, and the body runs again, as often as {@code database.transact.attempts}
      * allows; then the transaction is refused with {@link Refusal#CONFLICT}. If the body throws, the transaction is refused with {@link Refusal#ABORTED}. A transaction that writes nothing needs no
      * log entry.
+     *
+     * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running body's writes are discarded. A commit
+     * that was already submitted may still succeed.
      */
     <T> CompletableFuture<Reply<T>> transact(Session.Body<T> body);
 
     /**
      * Takes the locks, runs the body once, then writes and unlocks in one log entry: all or nothing, even if this member
      * dies in the meantime. The body may read everything that the locks cover, and write what they cover exclusively;
-     * everything else throws {@link IllegalArgumentException}.
+     * everything else throws {@link IllegalArgumentException}. Cancelling works as with {@link #transact(Session.Body)}, and also withdraws the
+     * request for the locks. A running body keeps them until it returns.
      */
     <T> CompletableFuture<Reply<T>> transact(LockRequest locks, Session.Body<T> body);
 

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.consort.spi.Utf8;
 
 /** The key of a row: bytes. Keys are ordered by their unsigned bytes, and a key comes before all keys that begin with it. Immutable. */
 public final class Key implements Comparable<Key> {
@@ -29,10 +30,10 @@ public final class Key implements Comparable<Key> {
     /**
      * The key of a text: its UTF-8 bytes.
      *
-     * @throws IllegalArgumentException if it is too long
+     * @throws IllegalArgumentException if it is too long, or has an unpaired surrogate
      */
     public static Key of(String text) {
-        return new Key(text.getBytes(StandardCharsets.UTF_8));
+        return new Key(Utf8.encode(text));
     }
 
     /**

@@ -15,10 +15,14 @@ public final class Watch {
     private final Range range;
     private final AtomicLong told;
 
+    /** Shared by many watches, so that writes that don't touch them cost nothing. */
+    private volatile AtomicLong followed;
+
     private Watch(String table, Range range, long told) {
         this.table = table;
         this.range = range;
         this.told = new AtomicLong(told);
+        this.followed = this.told;
     }
 
     /** Watches from now on, or, if this node is not in the group yet, from the time when it joins. */
@@ -51,12 +55,21 @@ public final class Watch {
 
     /** The revision up to which the listener has been notified of everything; -1 before the watch begins. */
     public long told() {
-        return told.get();
+        return Math.max(followed.get(), told.get());
     }
 
     /** For the model: the listener has been notified of everything up to this revision. */
     public void told(long revision) {
         told.set(revision);
+    }
+
+    /**
+     * For the model: from now on, the listener has also been notified of everything up to the revision that {@code position}
+     * contains.
+     */
+    public void follow(AtomicLong position) {
+        told.set(told());
+        followed = position;
     }
 
     /** For the model: begins here, if it has not begun. */

@@ -16,8 +16,8 @@ public interface WatchListener {
      * The events after one revision, up to and including another, are no longer kept: the listener may have missed some. The
      * watch continues after them. A reading at revision {@code to} or later shows the current rows.
      *
-     * @param after the last revision up to which the listener was notified of everything; greater than {@code to} if this
-     *     node has adopted an earlier state
+     * @param after the last revision up to which the listener was notified of everything; may be {@code to} or greater if this
+     *     node has adopted the state of another part of the group
      * @param to the last revision that is not reported
      */
     void compacted(long after, long to);

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.ReplyException;
@@ -30,6 +31,8 @@ public final class Session {
      * bytes for each run of consecutive bytes.
      */
     public static final int WRITE_SET_BYTES = 4 << 20;
+
+    private static final Pattern BARRIER_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     /** When this member was last known to have everything, and at which position. */
     private record Confirmed(boolean ever, long index, long nanos) {}
@@ -86,7 +89,10 @@ public final class Session {
      */
     public CompletableFuture<Reply<Receipt>> latest() {
         long nanos = nanoTime.getAsLong();
-        return ordered().thenCompose(decided -> memory.latest()).thenApply(reply -> {
+        CompletableFuture<?> ordered = ordered();
+        CompletableFuture<Reply<Receipt>> latest =
+                ordered.isDone() ? memory.latest() : ordered.thenCompose(decided -> memory.latest());
+        return latest.thenApply(reply -> {
             if (reply instanceof Reply.Done<Receipt> done) {
                 confirm(new Confirmed(true, done.receipt().index(), nanos));
             }
@@ -103,16 +109,31 @@ public final class Session {
     /**
      * Releases, and if that succeeds, waits at a barrier; see {@link Memory#barrier}. A party that passes sees everything
      * that the other parties released before they arrived.
+     *
+     * @throws IllegalArgumentException if the name or the number of parties is invalid; then nothing is released
      */
     public CompletableFuture<Reply<Passage>> barrier(String name, int parties) {
-        CompletableFuture<Reply<Passage>> passed = new CompletableFuture<>();
-        var unused = release().thenAccept(released -> {
-            if (!released.isDone()) {
-                passed.complete(released.map(index -> new Passage(index, 0)));
-            } else if (!passed.isDone()) {
-                arrive(name, parties, passed);
-            }
-        });
+        if (!BARRIER_NAME.matcher(name).matches() || parties < 1 || parties > Passage.PARTIES) {
+            throw new IllegalArgumentException("barrier '" + name + "' of " + parties + " parties: use 1 to "
+                    + Passage.PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
+        }
+        CompletableFuture<Reply<Long>> release = release();
+        if (release.isDone() && release.join().isDone()) {
+            return memory.barrier(name, parties);
+        }
+        CompletableFuture<Reply<Passage>> passed = release.newIncompleteFuture();
+        var unused = release.thenAccept(released -> {
+                    if (!released.isDone()) {
+                        passed.complete(released.map(index -> new Passage(index, 0)));
+                    } else if (!passed.isDone()) {
+                        arrive(name, parties, passed);
+                    }
+                })
+                .whenComplete((arrived, failure) -> {
+                    if (failure != null) {
+                        passed.completeExceptionally(failure);
+                    }
+                });
         return passed;
     }
 
@@ -197,9 +218,11 @@ public final class Session {
     /** Completes when all requests of this session are decided. */
     CompletableFuture<?> ordered() {
         replies.removeIf(CompletableFuture::isDone);
+        // Only futures that are derived from the memory's own throw if a callback waits for them.
         return replies.isEmpty()
                 ? CompletableFuture.completedFuture(true)
-                : CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0]));
+                : replies.get(0)
+                        .runAfterBoth(CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0])), () -> {});
     }
 
     private boolean isMet(Freshness bound, Receipt position) {

@@ -17,8 +17,8 @@ public interface WatchListener {
      * The listener was too slow, or this node was out of the group: writes after one index, up to and including another, are
      * not reported. The watch continues after them. Reading the range now shows at least all of these writes.
      *
-     * @param after the last index up to which the listener was notified of everything; greater than {@code to} if this node
-     *     has adopted an earlier state
+     * @param after the last index up to which the listener was notified of everything; may be {@code to} or
+     *     greater if this node has adopted the state of another part of the group
      * @param to the last index that is not reported
      */
     void compacted(long after, long to);

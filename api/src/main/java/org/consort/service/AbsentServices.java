@@ -46,6 +46,11 @@ public record AbsentServices(Outcome.Rejected refusal, Map<String, ServiceInfo> 
         return CompletableFuture.failedFuture(new NotExecutedException(refusal.reason(), refusal.detail()));
     }
 
+    @Override
+    public CompletableFuture<Void> remove(String name) {
+        return CompletableFuture.failedFuture(new NotExecutedException(refusal.reason(), refusal.detail()));
+    }
+
     /** Only checks the name, and that the type is an interface. The next version refuses calls that it can't encode. */
     @Override
     public void check(Class<?> type, String name) {

@@ -1,6 +1,5 @@
 package org.consort.service;
 
-import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class Invocation {
 
     private final String service;
-    private final Method method;
+    private final ServiceMethod method;
     private final @Nullable Object[] arguments;
 
     /**
@@ -19,7 +18,7 @@ public final class Invocation {
      * @param method a method of its interface
      * @param arguments as many as the method has parameters
      */
-    public Invocation(String service, Method method, @Nullable Object... arguments) {
+    public Invocation(String service, ServiceMethod method, @Nullable Object... arguments) {
         this.service = service;
         this.method = method;
         this.arguments = arguments.clone();
@@ -31,7 +30,7 @@ public final class Invocation {
     }
 
     /** The method of its interface. */
-    public Method method() {
+    public ServiceMethod method() {
         return method;
     }
 
@@ -43,6 +42,6 @@ public final class Invocation {
     /** The names of the service and the method. */
     @Override
     public String toString() {
-        return service + "." + method.getName();
+        return service + "." + method.method().getName();
     }
 }

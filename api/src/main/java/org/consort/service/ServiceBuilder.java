@@ -1,5 +1,6 @@
 package org.consort.service;
 
+import java.util.Map;
 import java.util.Optional;
 import org.consort.Registration;
 import org.consort.spi.replication.ReplicationAlgorithm;
@@ -19,6 +20,7 @@ public final class ServiceBuilder<T> {
     private boolean stateless;
     private ServiceSpec.Results results = ServiceSpec.Results.REPORTED;
     private Optional<ValueEncoding> encoding = Optional.empty();
+    private Map<String, Object> properties = Map.of();
 
     ServiceBuilder(Services services, Class<T> type, String name, T object) {
         this.services = services;
@@ -52,6 +54,17 @@ public final class ServiceBuilder<T> {
     }
 
     /**
+     * Describes this node's object to all members, see {@link ServiceInfo.Carrier#properties}. To change the properties of a registered object,
+     * register it again with others. It serves on, and the first registration has no effect any more.
+     *
+     * @param with at most 32 KiB. The values are texts, numbers, booleans, characters, or arrays or collections of these; others are left out
+     */
+    public ServiceBuilder<T> properties(Map<String, Object> with) {
+        properties = with;
+        return this;
+    }
+
+    /**
      * Every object executes every call, in the order of the log. For deterministic objects.
      *
      * @throws IllegalArgumentException see {@link Services#register}
@@ -71,7 +84,8 @@ public final class ServiceBuilder<T> {
 
     /** Replicates the object with the algorithm of this name. */
     public Registration by(String algorithm) {
-        return services.register(new ServiceSpec<>(type, name, object, algorithm, stateless, results, encoding));
+        return services.register(
+                new ServiceSpec<>(type, name, object, algorithm, stateless, results, encoding, properties));
     }
 
     /** Replicates the object with this algorithm, which remains installed at this node. */

@@ -1,7 +1,7 @@
 package org.consort.service;
 
 /**
- * The service executed the call and threw an exception that the method does not declare, or whose class has no public constructor with a message. The
+ * The service executed the call and threw an exception that the method does not declare, or whose class has no constructor with a message. The
  * call's effects before that are not undone.
  */
 public final class ServiceFailure extends ServiceException {

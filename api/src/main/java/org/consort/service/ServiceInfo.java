@@ -1,6 +1,7 @@
 package org.consort.service;
 
 import java.util.List;
+import java.util.Map;
 import org.consort.MemberId;
 
 /**
@@ -13,7 +14,7 @@ import org.consort.MemberId;
  * @param carriers the members that carry it, longest-serving first
  * @param calls number of calls that this member has seen
  * @param dissents how often a member's results differed from the majority's, as far as this member has seen
- * @param why why this node's object does not serve, as a message for operators; empty if it does, or there is none
+ * @param why why this node's object does not serve, or which call has stalled it, as a message for operators; otherwise empty
  */
 public record ServiceInfo(
         String name,
@@ -40,8 +41,15 @@ public record ServiceInfo(
      *
      * @param member the member
      * @param role its role
+     * @param properties those with which its object was registered; empty if it has none
      */
-    public record Carrier(MemberId member, Role role) {}
+    public record Carrier(MemberId member, Role role, Map<String, Object> properties) {
+
+        /** Copies the properties. */
+        public Carrier {
+            properties = Map.copyOf(properties);
+        }
+    }
 
     /** Copies the lists. */
     public ServiceInfo {

@@ -3,7 +3,6 @@ package org.consort.service;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Turns method calls into invocations of a service, and their outcomes into results and exceptions. Thread-safe. */
@@ -11,6 +10,7 @@ final class ServiceProxy implements InvocationHandler {
 
     private final Services services;
     private final Class<?> type;
+    private final ServiceInterface methods;
     private final String name;
     private final Duration patience;
 
@@ -21,6 +21,7 @@ final class ServiceProxy implements InvocationHandler {
         }
         this.services = services;
         this.type = type;
+        this.methods = new ServiceInterface(type);
         this.name = name;
         this.patience = patience;
     }
@@ -32,11 +33,10 @@ final class ServiceProxy implements InvocationHandler {
             return ofObject(self, method, arguments);
         }
         @Nullable Object[] given = arguments == null ? new Object[0] : arguments;
-        Invocation invocation = new Invocation(name, method, given);
-        if (CompletionStage.class.isAssignableFrom(method.getReturnType())) {
-            return services.invoke(invocation);
-        }
-        return services.await(invocation, patience);
+        Invocation invocation = new Invocation(name, methods.method(method), given);
+        return invocation.method().isAsynchronous()
+                ? services.invoke(invocation)
+                : services.await(invocation, patience);
     }
 
     private Object ofObject(Object self, Method method, @Nullable Object @Nullable [] arguments) {

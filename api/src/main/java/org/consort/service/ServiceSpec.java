@@ -1,5 +1,6 @@
 package org.consort.service;
 
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.consort.spi.replication.ValueEncoding;
@@ -14,6 +15,7 @@ import org.consort.spi.replication.ValueEncoding;
  * @param stateless whether it keeps no state between calls
  * @param results what happens to a member whose results differ from the majority's
  * @param encoding of arguments and results; empty for the default
+ * @param properties what all members see in {@link ServiceInfo.Carrier}, see {@link ServiceBuilder#properties}
  */
 public record ServiceSpec<T>(
         Class<T> type,
@@ -22,7 +24,8 @@ public record ServiceSpec<T>(
         String algorithm,
         boolean stateless,
         Results results,
-        Optional<ValueEncoding> encoding) {
+        Optional<ValueEncoding> encoding,
+        Map<String, Object> properties) {
 
     /** Every member that carries the service executes each call. */
     public static final String ACTIVE = "active";
@@ -45,6 +48,7 @@ public record ServiceSpec<T>(
      */
     public ServiceSpec {
         Objects.requireNonNull(algorithm);
+        properties = Map.copyOf(properties);
         ServiceNames.check(name);
         if (!type.isInterface()) {
             throw new IllegalArgumentException(

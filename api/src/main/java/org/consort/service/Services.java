@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Makes plain objects highly available. Each member that carries a service has an object of it, and every call is an entry of the group's log.
  *
  * <pre>{@code
+ * group.joined().join();
  * Services services = group.abstraction(Services.class);
- * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each member that is to carry it
+ * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each member that carries it
  * Counter counter = services.proxy(Counter.class, "counter");                  // at any member
  * counter.add(5);
  * }</pre>
@@ -42,10 +43,11 @@ public interface Services {
 
     /**
      * Registers an object of this node that is to carry a service. It serves from the moment that it has the service's state until the registration
-     * is closed. {@link #replicate} is more convenient.
+     * is closed. If no other member's object serves, calls from this node wait until this one does. {@link #replicate} is more convenient.
      *
      * @throws IllegalArgumentException if the interface has a type that can't be encoded, or the algorithm is not installed at this node
-     * @throws IllegalStateException if an object with the same name is registered at this node
+     * @throws IllegalStateException if another object with the same name is registered at this node, or this one with other settings than its
+     *     {@linkplain ServiceSpec#properties properties}
      */
     Registration register(ServiceSpec<?> spec);
 
@@ -59,9 +61,16 @@ public interface Services {
     Registration install(ValueEncoding encoding);
 
     /**
-     * Completes when the object that is registered at this node serves for the first time, or exceptionally with the reason if the group refuses it.
+     * Completes when the object that is registered at this node serves for the first time, or exceptionally with the reason if the group refuses it, or
+     * this node leaves the group.
      */
     CompletableFuture<ServiceInfo> live(String name);
+
+    /**
+     * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes exceptionally with
+     * {@link NotExecutedException} if a member still has an object of it.
+     */
+    CompletableFuture<Void> remove(String name);
 
     /** Returns a proxy for callers, with the timeout {@link #PATIENCE}. */
     default <T> T proxy(Class<T> type, String name) {
@@ -73,6 +82,9 @@ public interface Services {
      *
      * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} do not block, and complete on the group's
      * callback thread. All other methods block.
+     *
+     * <p>If a service calls another one, each of its objects makes that call: with active replication, it is executed once for each carrier. A call that leads
+     * back to the calling service is refused, or times out after {@link #PATIENCE}.
      *
      * @param patience timeout of a blocking call, after which it throws {@link OutcomeUnknownException}
      * @throws IllegalArgumentException if the type is not an interface or can't be encoded, or the timeout is less than 1 ms
@@ -108,8 +120,8 @@ public interface Services {
     Object await(Invocation invocation, Duration patience) throws Throwable;
 
     /**
-     * Notifies the listener of the services that this member knows: soon after this call, and whenever they or their carriers change. On the group's
-     * callback thread.
+     * Notifies the listener of the services that this member knows: as soon as it is in the group and can call them, and whenever they or their
+     * carriers change. Changes in quick succession are reported once. On the group's callback thread.
      */
     Registration watch(Consumer<Map<String, ServiceInfo>> listener);
 

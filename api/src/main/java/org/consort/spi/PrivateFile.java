@@ -20,7 +20,7 @@ public final class PrivateFile {
     private PrivateFile() {}
 
     /**
-     * Reads the file as UTF-8.
+     * Reads the file as UTF-8, without a byte order mark.
      *
      * @throws IllegalArgumentException if the file does not exist, if others can read or change it, if it has more than 64 KiB, or if it is not text;
      *     the message has none of its content
@@ -36,7 +36,7 @@ public final class PrivateFile {
                 throw new IllegalArgumentException(
                         "the file " + file + " can be read or changed by others: chmod 600 it");
             }
-            return Files.readString(file, StandardCharsets.UTF_8);
+            return Files.readString(file, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
         } catch (IOException e) {
             throw new IllegalArgumentException("the file " + file + " can't be read: " + e);
         }

@@ -27,6 +27,9 @@ record Module(String path, Path folder) {
     static final String HOST = "protocols/host";
     static final String TESTKIT = "itests/testkit";
 
+    /** Its doctor greets seeds as a member does, at the group's security level. */
+    private static final String LAUNCHER = "distribution/launcher";
+
     /** Parts that modules of the same layer take along, as copies in their own bundles. */
     private static final Set<String> PARTS = Set.of("protocols/views", "transports/links");
 
@@ -45,7 +48,7 @@ record Module(String path, Path folder) {
         if (equals(other) || other.path.equals(API) || takesAlong(other)) {
             return true;
         }
-        if (path.equals(TESTKIT)) {
+        if (path.equals(TESTKIT) || path.equals(LAUNCHER)) {
             return other.path.equals(HOST);
         }
         return path.startsWith("itests/");

@@ -61,8 +61,11 @@ final class Purity {
             "java.util.concurrent.CompletableFuture.completeOnTimeout",
             "java.util.concurrent.CompletableFuture.delayedExecutor");
 
-    /** Snapshots are written and read on a thread of the host's: code that is interrupted there must restore the interrupt flag. */
-    private static final Set<String> THREAD_CALLS = Set.of("currentThread", "interrupt");
+    /**
+     * Snapshots are written and read on a thread of the host's: code that is interrupted there must restore the interrupt flag. A replicated object that
+     * runs on such a thread may leave the flag set, and it must be cleared for the next one.
+     */
+    private static final Set<String> THREAD_CALLS = Set.of("currentThread", "interrupt", "interrupted");
 
     private Purity() {}
 

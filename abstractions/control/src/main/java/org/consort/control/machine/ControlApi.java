@@ -72,6 +72,9 @@ final class ControlApi implements Control {
         if (at.isEmpty()) {
             return notYet();
         }
+        if (!at.get().handlers().hasRoomFor(type)) {
+            return rejected(Outcome.Reason.REFUSED, HandlerRegistry.whyNoRoom(type));
+        }
         if (at.get().handlers().hasMissed(type)) {
             return rejected(Outcome.Reason.NO_SUCH_TARGET, HandlerRegistry.whyMissed(type));
         }
@@ -85,7 +88,7 @@ final class ControlApi implements Control {
         Set<String> resources;
         try {
             resources = checked(voted.resources(change.argument().asReadOnlyBuffer()));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             return rejected(Outcome.Reason.REFUSED, "the handler failed to name the change's resources: " + e);
         }
         return propose(at.get(), change, voted.deterministic(), new ChangeScope(type, resources));

@@ -33,6 +33,10 @@ final class HandlerRegistry {
     private final MemberId self;
     private final Set<String> missed = ConcurrentHashMap.newKeySet();
     private final Map<String, HandlerSlot> slots = new TreeMap<>();
+
+    /** The keys of the slots, for other threads. */
+    private final Set<String> types = ConcurrentHashMap.newKeySet();
+
     private volatile boolean superseded;
     private int backlogBytes;
 
@@ -57,6 +61,21 @@ final class HandlerRegistry {
         if (hasMissed(type)) {
             throw new IllegalStateException(whyMissed(type));
         }
+    }
+
+    /** The types that count towards the limit. Any thread. */
+    Set<String> types() {
+        return types;
+    }
+
+    /** False if the type is new and the limit is reached. Any thread. */
+    boolean hasRoomFor(String type) {
+        return types.size() < Limits.TYPES || types.contains(type);
+    }
+
+    static String whyNoRoom(String type) {
+        return "change type '" + type + "': the group already has " + Limits.TYPES
+                + " types, which is the maximum: use fewer types, and tell changes apart by their arguments";
     }
 
     static String whyMissed(String type) {
@@ -152,9 +171,11 @@ final class HandlerRegistry {
     /** Replaces the local state with what another member saved. The caller must call {@link #begin} next. */
     void adopt(List<SavedHandlerState> saved) {
         slots.clear();
+        types.clear();
         missed.clear();
         saved.forEach(s -> {
             slots.put(s.type(), HandlerSlot.of(s));
+            types.add(s.type());
             if (s.missed()) {
                 missed.add(s.type());
             }
@@ -214,7 +235,7 @@ final class HandlerRegistry {
             try {
                 ByteBuffer bytes = resultOf(handler.snapshot());
                 state.complete(new RequestWriter(bytes.remaining()).rest(bytes).toArray());
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 counters.handlerFailures.increment();
                 state.completeExceptionally(e);
             }
@@ -237,7 +258,7 @@ final class HandlerRegistry {
     private InlineChangeCodec.Done run(InlineHandler handler, Execution execution) {
         try {
             return new InlineChangeCodec.Done(true, resultOf(handler.apply(execution)));
-        } catch (RuntimeException | AssertionError e) {
+        } catch (Exception | AssertionError e) {
             counters.handlerFailures.increment();
             return new InlineChangeCodec.Done(false, InlineChangeCodec.text(e.toString()));
         } catch (Error e) {
@@ -283,7 +304,7 @@ final class HandlerRegistry {
     private void guard(String type, Runnable step) {
         try {
             step.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             counters.handlerFailures.increment();
             context.eject(
                     self,
@@ -312,9 +333,10 @@ final class HandlerRegistry {
         HandlerSlot slot = slots.get(type);
         if (slot == null) {
             slot = HandlerSlot.empty();
-            // Beyond the limit, the slot is not kept: registering a handler fails later, because changes were missed.
+            // Beyond the limit, the slot is not kept: registering a handler and submitting a change fail.
             if (slots.size() < Limits.TYPES) {
                 slots.put(type, slot);
+                types.add(type);
             }
         }
         return slot;

@@ -1,9 +1,11 @@
 package org.consort.control.machine;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,6 +59,11 @@ final class LocalRegistry {
     /** See {@link org.consort.control.Control#register(String, Handler)}. */
     Registration register(String type, Handler handler) {
         serving().ifPresent(machine -> machine.handlers().checkNothingMissed(type));
+        Set<String> types = new HashSet<>(handlers.keySet());
+        serving().ifPresent(machine -> types.addAll(machine.handlers().types()));
+        if (types.add(type) && types.size() > Limits.TYPES) {
+            throw new IllegalStateException(HandlerRegistry.whyNoRoom(type));
+        }
         RegisteredHandler registered = RegisteredHandler.of(type, handler);
         if (handlers.putIfAbsent(type, registered) != null) {
             throw new IllegalStateException(
@@ -100,7 +107,7 @@ final class LocalRegistry {
     boolean judge(Judgement judgement, List<Result> results) {
         try {
             return judgement.commits(results);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             counters.handlerFailures.increment();
             return false;
         }

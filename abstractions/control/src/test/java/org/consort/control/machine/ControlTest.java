@@ -3,8 +3,10 @@ package org.consort.control.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,7 @@ import org.consort.control.Change;
 import org.consort.control.ChangeHandler;
 import org.consort.control.Conclusion;
 import org.consort.control.Decision;
+import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 import org.consort.control.Result;
 import org.consort.control.Rule;
@@ -283,6 +286,27 @@ class ControlTest {
         assertEquals("COMMITTED SUCCEEDED SUCCEEDED SUCCEEDED", summary(decide(Change.of("voted", "x"))));
     }
 
+    /** Kotlin and some libraries throw checked exceptions that no signature declares. All members once left the group for that. */
+    @Test
+    void a_checked_exception_that_is_not_declared_is_a_failed_result() {
+        log.members
+                .values()
+                .forEach(member -> member.control().register("inline", (InlineHandler) execution -> {
+                    ControlTest.<RuntimeException>throwUndeclared(new IOException("planted"));
+                    return null;
+                }));
+        log.settle();
+
+        Decision decision = decide(Change.of("inline", "x"));
+
+        assertTrue(decision.results().get(0).reason().contains("planted"), decision.toString());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> void throwUndeclared(Throwable e) throws E {
+        throw (E) e;
+    }
+
     @Test
     void compares_the_heads_of_all_members_at_one_place() {
         decide(change("x"));
@@ -304,6 +328,24 @@ class ControlTest {
         log.get("a").settle();
 
         assertInstanceOf(Conclusion.Unknown.class, conclusion.join());
+    }
+
+    @Test
+    void refuses_a_handler_beyond_the_limit_of_types() {
+        TestLog alone = TestLog.of("a");
+        alone.settle();
+        var control = alone.get("a").control();
+        InlineHandler handler = execution -> Handler.EMPTY;
+        var first = control.register("first", handler);
+        for (int i = 1; i < Limits.TYPES; i++) {
+            control.register("type" + i, handler);
+        }
+
+        assertThrows(IllegalStateException.class, () -> control.register("more", handler));
+        alone.settle();
+        first.close();
+        assertThrows(IllegalStateException.class, () -> control.register("more", handler));
+        control.register("first", handler);
     }
 
     private Change change(String argument) {

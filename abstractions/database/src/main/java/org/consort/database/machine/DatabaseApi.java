@@ -24,6 +24,7 @@ import org.consort.database.Key;
 import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
 import org.consort.database.Reading;
+import org.consort.database.Refusal;
 import org.consort.database.Row;
 import org.consort.database.Session;
 import org.consort.database.TableInfo;
@@ -41,11 +42,13 @@ final class DatabaseApi implements Database {
 
     private final Group group;
     private final LocalRegistry registry;
+    private final HeapLimit limit;
     private final InteractiveTransactions interactive;
 
-    DatabaseApi(Group group, LocalRegistry registry, int attempts) {
+    DatabaseApi(Group group, LocalRegistry registry, int attempts, HeapLimit limit) {
         this.group = group;
         this.registry = registry;
+        this.limit = limit;
         this.interactive = new InteractiveTransactions(this, registry, attempts);
     }
 
@@ -73,7 +76,8 @@ final class DatabaseApi implements Database {
 
     @Override
     public CompletableFuture<Reply<Long>> put(String table, Key key, byte[] value) {
-        return write(RequestCodec.put(TableNames.check(table), checked(key), checked(value)));
+        ByteBuffer entry = RequestCodec.put(TableNames.check(table), checked(key), checked(value));
+        return limit.allows(store(), table, key, value.length) ? write(entry) : full();
     }
 
     @Override
@@ -82,7 +86,8 @@ final class DatabaseApi implements Database {
             throw new IllegalArgumentException("revision " + revision
                     + " of a row: use that of the row that was read, or 0 if the row must not exist");
         }
-        return write(RequestCodec.putIf(TableNames.check(table), checked(key), revision, checked(value)));
+        ByteBuffer entry = RequestCodec.putIf(TableNames.check(table), checked(key), revision, checked(value));
+        return limit.allows(store(), table, key, value.length) ? write(entry) : full();
     }
 
     @Override
@@ -93,7 +98,9 @@ final class DatabaseApi implements Database {
     @Override
     public CompletableFuture<Reply<Committed>> submit(Transaction transaction) {
         transaction.steps().forEach(step -> TableNames.check(step.table()));
-        return submit(RequestCodec.transaction(transaction), ResponseCodec::committed);
+        return limit.allows(store(), transaction.steps())
+                ? submit(RequestCodec.transaction(transaction), ResponseCodec::committed)
+                : full();
     }
 
     @Override
@@ -262,6 +269,10 @@ final class DatabaseApi implements Database {
         return at.isEmpty()
                 ? notYet()
                 : at.get().context().submit(entry, Delivery.ATOMIC).thenApply(reply);
+    }
+
+    private <T> CompletableFuture<Reply<T>> full() {
+        return CompletableFuture.completedFuture(new Reply.Refused<>(Refusal.QUOTA, limit.refusal(store())));
     }
 
     /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */

@@ -21,6 +21,7 @@ public final class DatabaseFactory implements AbstractionFactory {
     private static final String ATTEMPTS = "transact.attempts";
     private static final int ATTEMPTS_BY_DEFAULT = 64;
     private static final int MOST_ATTEMPTS = 1000;
+    private static final String LIMIT = "limit.bytes";
 
     /** Called by the service runtime or the service loader. */
     public DatabaseFactory() {}
@@ -42,7 +43,11 @@ public final class DatabaseFactory implements AbstractionFactory {
 
     @Override
     public Model create(Settings settings, Group group) {
-        Settings known = settings.allow(List.of(ATTEMPTS));
-        return new DatabaseModel(group, (int) known.number(ATTEMPTS, ATTEMPTS_BY_DEFAULT, 1, MOST_ATTEMPTS));
+        Settings known = settings.allow(List.of(ATTEMPTS, LIMIT));
+        long half = Runtime.getRuntime().maxMemory() / 2;
+        return new DatabaseModel(
+                group,
+                (int) known.number(ATTEMPTS, ATTEMPTS_BY_DEFAULT, 1, MOST_ATTEMPTS),
+                new HeapLimit(known.number(LIMIT, half, 0, Long.MAX_VALUE)));
     }
 }

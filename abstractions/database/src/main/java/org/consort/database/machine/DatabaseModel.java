@@ -17,8 +17,8 @@ final class DatabaseModel implements Model {
     private final LocalRegistry registry = new LocalRegistry();
     private final DatabaseApi api;
 
-    DatabaseModel(Group group, int attempts) {
-        this.api = new DatabaseApi(group, registry, attempts);
+    DatabaseModel(Group group, int attempts, HeapLimit limit) {
+        this.api = new DatabaseApi(group, registry, attempts, limit);
     }
 
     @Override

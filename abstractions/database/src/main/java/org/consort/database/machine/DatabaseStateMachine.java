@@ -42,6 +42,7 @@ final class DatabaseStateMachine implements Abstraction {
     private final AtomicReference<@Nullable DatabaseState> restored = new AtomicReference<>();
     private volatile DatabaseState state = DatabaseState.empty();
     private long epoch;
+    private long line;
     private boolean serves;
     private boolean isOldest;
     private long armed = -1;
@@ -193,11 +194,12 @@ final class DatabaseStateMachine implements Abstraction {
                     "table '" + table.name + "' has locks that are held or waited for: release them first");
         }
         // What is left are transactions that wait for their turn.
-        release(
-                state.locks().all().stream()
-                        .filter(hold -> hold.scopes().stream().anyMatch(scope -> scope.table() == table))
-                        .toList(),
-                receipt(entry));
+        List<LockHold> turns = state.locks().all().stream()
+                .filter(hold -> hold.scopes().stream().anyMatch(scope -> scope.table() == table))
+                .toList();
+        turns.forEach(turn ->
+                tell(turn, new Reply.Refused<>(Refusal.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
+        release(turns, receipt(entry));
         state.store().drop(table, entry.index());
         registry.watchers().wake(this);
         return NOTHING;
@@ -317,7 +319,9 @@ final class DatabaseStateMachine implements Abstraction {
 
     @Override
     public void viewChanged(View view) {
+        line = view.line();
         enter();
+        registry.watchers().follow(line);
         isOldest = view.oldest().id().equals(self);
         armed = -1;
         release(state.locks().of(member -> !view.contains(member)), new Receipt(epoch, view.index()));
@@ -393,7 +397,7 @@ final class DatabaseStateMachine implements Abstraction {
         }
         serves = true;
         registry.serve(this);
-        registry.watchers().begin(this);
+        registry.watchers().begin(this, line);
         registry.orphans().begin(state.locks().all(), self);
     }
 

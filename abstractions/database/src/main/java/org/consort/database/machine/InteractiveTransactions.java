@@ -1,10 +1,8 @@
 package org.consort.database.machine;
 
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -20,11 +18,11 @@ import org.consort.database.Transaction;
 /** Runs transactions whose bodies read before they decide what to write. All writes of a transaction become one log entry at the end. */
 final class InteractiveTransactions {
 
-    /** How long one transaction may keep others waiting. */
-    private static final Duration LONGEST_TURN = Duration.ofSeconds(1);
+    /** How long a transaction may keep others waiting. If that was too short, its next turn is twice as long. */
+    private static final Duration FIRST_TURN = Duration.ofSeconds(1);
 
-    /** Reasons to try again: a row has changed, or the transaction's turn was over. */
-    private static final Set<Refusal> AGAIN = EnumSet.of(Refusal.CONFLICT, Refusal.STALE_TOKEN);
+    /** Limits both a turn and the wait for it. A long queue takes a while, and transactions that leave it conflict again. */
+    private static final Duration LONGEST_TURN = Duration.ofSeconds(64);
 
     private final DatabaseApi api;
     private final LocalRegistry registry;
@@ -38,7 +36,7 @@ final class InteractiveTransactions {
 
     /** Optimistic: checks at the commit that what was read has not changed, and starts again if it has. */
     <T> CompletableFuture<Reply<T>> transact(Session.Body<T> body) {
-        return toldOf(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end)));
+        return toldOf(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)));
     }
 
     /** Bodies run on worker threads; the reply completes on the callback thread. */
@@ -49,15 +47,30 @@ final class InteractiveTransactions {
         }
         CompletableFuture<Reply<T>> end = at.get().context().future();
         work.accept(end);
-        return end.whenCompleteAsync((reply, never) -> {}, at.get().context()::complete);
+        CompletableFuture<Reply<T>> told =
+                end.whenCompleteAsync((reply, never) -> {}, at.get().context()::complete);
+        var unused = told.whenComplete((reply, gaveUp) -> end.complete(cancelled()));
+        return told;
+    }
+
+    private static <T> Reply<T> cancelled() {
+        return new Reply.Refused<>(Refusal.ABORTED, "the caller no longer waits for the transaction");
+    }
+
+    /** Requests a lock, and withdraws the request if the transaction ends before it is granted. */
+    private CompletableFuture<Reply<Grant>> request(
+            LockRequest locks, LockHold.Purpose purpose, CompletableFuture<?> end) {
+        CompletableFuture<Reply<Grant>> granted = api.lock(locks, purpose);
+        var unused = end.thenRun(() -> granted.cancel(false));
+        return granted;
     }
 
     /**
      * The right of a transaction to be the next one of those that touch the same rows. It keeps nobody from writing.
      *
-     * @param isOver whether a commit has given it up
+     * @param isOver whether a commit has given it up, or found it expired
      */
-    private record Turn(Grant grant, AtomicBoolean isOver) {}
+    private record Turn(Grant grant, Duration lease, AtomicBoolean isOver) {}
 
     /**
      * Runs the body once, and again after a conflict. Before the second time, the transaction waits for its turn. So transactions do not disturb each other
@@ -78,31 +91,52 @@ final class InteractiveTransactions {
                     of.end().complete(new Reply.Done<>(read, result));
                     return;
                 }
-                finish(commit, result, of.end(), reply -> {
-                    Optional<org.consort.Refusal> reason = reply.refusal();
-                    turn.ifPresent(own -> own.isOver().set(reply.isDone()));
-                    if (left <= 1 || reason.filter(AGAIN::contains).isEmpty()) {
-                        return false;
-                    }
-                    registry.counters().retries.increment();
-                    if (turn.isPresent() && reason.get() == Refusal.CONFLICT) {
-                        attempt(turn, left - 1, of);
+                commit(commit, recorder, turn, reply -> {
+                    if (left > 1 && !of.end().isDone() && reply.refusal().equals(Optional.of(Refusal.CONFLICT))) {
+                        retry(turn, recorder, left - 1, of);
                     } else {
-                        awaitTurn(recorder.touched(), left - 1, of);
+                        of.end().complete(reply.map(committed -> result));
                     }
-                    return true;
                 });
             });
         });
     }
 
-    private <T> void awaitTurn(List<LockRequest.Scope> scopes, int left, Attempt<T> of) {
-        LockRequest request =
-                new LockRequest(scopes, Optional.of(LONGEST_TURN), Optional.of(LONGEST_TURN), Optional.empty());
-        var unused = api.lock(request, LockHold.Purpose.TURN).thenAccept(locked -> {
+    /** The conditions of a commit make it safe, not its turn. So if the turn has expired, the commit is submitted again without it. */
+    private void commit(
+            Transaction.Builder commit,
+            TransactionRecorder recorder,
+            Optional<Turn> turn,
+            Consumer<Reply<Committed>> then) {
+        submit(commit, reply -> {
+            boolean expired = reply.refusal().equals(Optional.of(Refusal.STALE_TOKEN));
+            turn.ifPresent(own -> own.isOver().set(expired || reply.isDone()));
+            if (expired) {
+                Transaction.Builder withoutTurn = Transaction.of();
+                recorder.addTo(withoutTurn);
+                submit(withoutTurn, then);
+            } else {
+                then.accept(reply);
+            }
+        });
+    }
+
+    private <T> void retry(Optional<Turn> turn, TransactionRecorder recorder, int left, Attempt<T> of) {
+        registry.counters().retries.increment();
+        if (turn.isPresent() && !turn.get().isOver().get()) {
+            attempt(turn, left, of);
+        } else {
+            Duration lease = turn.map(last -> last.lease().multipliedBy(2)).orElse(FIRST_TURN);
+            awaitTurn(recorder.touched(), lease.compareTo(LONGEST_TURN) < 0 ? lease : LONGEST_TURN, left, of);
+        }
+    }
+
+    private <T> void awaitTurn(List<LockRequest.Scope> scopes, Duration lease, int left, Attempt<T> of) {
+        LockRequest request = new LockRequest(scopes, Optional.of(lease), Optional.of(LONGEST_TURN), Optional.empty());
+        var unused = request(request, LockHold.Purpose.TURN, of.end()).thenAccept(locked -> {
             Optional<Turn> turn = Optional.empty();
             if (locked instanceof Reply.Done<Grant> done) {
-                Turn own = new Turn(done.value(), new AtomicBoolean());
+                Turn own = new Turn(done.value(), lease, new AtomicBoolean());
                 turn = Optional.of(own);
                 var unusedToo = of.end().thenAccept(reply -> {
                     if (!own.isOver().get()) {
@@ -120,7 +154,7 @@ final class InteractiveTransactions {
     }
 
     private <T> void lock(LockRequest locks, Session.Body<T> body, CompletableFuture<Reply<T>> end) {
-        var unused = api.lock(locks, LockHold.Purpose.BODY).thenAccept(locked -> {
+        var unused = request(locks, LockHold.Purpose.BODY, end).thenAccept(locked -> {
             if (!(locked instanceof Reply.Done<Grant> done)) {
                 end.complete(locked.missed());
                 return;
@@ -128,7 +162,7 @@ final class InteractiveTransactions {
             Grant grant = done.value();
             var unusedToo = begin().thenAccept(begun -> {
                 if (begun instanceof Reply.Done<Begun> at) {
-                    under(grant, locks, at.value(), new Attempt<>(body, end));
+                    under(grant, locks, at.value(), new Attempt<>(body, end, end));
                 } else {
                     unlock(grant);
                     end.complete(begun.missed());
@@ -137,8 +171,22 @@ final class InteractiveTransactions {
         });
     }
 
-    /** A body, and the future that completes with its reply. */
-    private record Attempt<T>(Session.Body<T> body, CompletableFuture<Reply<T>> end) {}
+    /**
+     * A body, and the future that completes with its reply.
+     *
+     * @param caller is done early if the caller has given up
+     */
+    private record Attempt<T>(Session.Body<T> body, CompletableFuture<Reply<T>> end, CompletableFuture<?> caller) {
+
+        /** Ends the attempt if the caller has given up, and returns true then. */
+        boolean endIfCancelled() {
+            boolean gaveUp = caller.isDone();
+            if (gaveUp) {
+                end.complete(cancelled());
+            }
+            return gaveUp;
+        }
+    }
 
     private <T> void under(Grant grant, LockRequest locks, Begun begun, Attempt<T> of) {
         Transaction.Builder commit = Transaction.of().underAndUnlock(grant);
@@ -150,11 +198,11 @@ final class InteractiveTransactions {
             }
             of.end().complete(reply);
         });
-        run(begun, recorder, new Attempt<>(of.body(), end), result -> {
+        run(begun, recorder, new Attempt<>(of.body(), end, of.caller()), result -> {
             if (commit.isEmpty()) {
                 var unusedToo = api.unlock(grant).thenAccept(reply -> end.complete(reply.map(unlocked -> result)));
             } else {
-                finish(commit, result, end, reply -> false);
+                submit(commit, reply -> end.complete(reply.map(committed -> result)));
             }
         });
     }
@@ -180,33 +228,29 @@ final class InteractiveTransactions {
         begun.machine().context().work(() -> {
             T result;
             try (SnapshotReads.Pinned reading = begun.reading()) {
+                if (of.endIfCancelled()) {
+                    return;
+                }
                 result = of.body().run(recorder);
                 recorder.complete();
             } catch (Exception | Error e) {
                 of.end().complete(new Reply.Refused<>(Refusal.ABORTED, "the body of the transaction threw " + e));
                 return;
             }
-            then.accept(result);
+            if (!of.endIfCancelled()) {
+                then.accept(result);
+            }
         });
     }
 
-    /** Looks at the reply to a commit. True if the transaction has begun again. */
-    private interface Again {
-        boolean begins(Reply<Committed> reply);
-    }
-
-    private <T> void finish(Transaction.Builder commit, T result, CompletableFuture<Reply<T>> end, Again again) {
+    private void submit(Transaction.Builder commit, Consumer<Reply<Committed>> then) {
         Transaction transaction;
         try {
             transaction = commit.done();
         } catch (IllegalArgumentException e) {
-            end.complete(new Reply.Refused<>(Refusal.LIMIT, String.valueOf(e.getMessage())));
+            then.accept(new Reply.Refused<>(Refusal.LIMIT, String.valueOf(e.getMessage())));
             return;
         }
-        var unused = api.submit(transaction).thenAccept(reply -> {
-            if (!again.begins(reply)) {
-                end.complete(reply.map(committed -> result));
-            }
-        });
+        var unused = api.submit(transaction).thenAccept(then);
     }
 }

@@ -40,7 +40,7 @@ final class LocalRegistry {
         DatabaseStateMachine last = serving.get();
         if (last != null
                 && !last.state().isEmptied()
-                && last.state().store().directory().heapBytes() + comingBytes > heapBytes / 4) {
+                && last.state().store().heapBytes() + comingBytes > heapBytes / 4) {
             last.forget();
         }
     }

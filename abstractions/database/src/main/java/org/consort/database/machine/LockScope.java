@@ -27,8 +27,10 @@ record LockScope(LockHold hold, Table table, byte[] from, Optional<byte[]> to, b
                 && Arrays.equals(from, 0, from.length, to.get(), 0, from.length);
     }
 
-    boolean covers(byte[] key) {
-        return Arrays.compareUnsigned(from, key) <= 0 && (to.isEmpty() || Arrays.compareUnsigned(key, to.get()) < 0);
+    /** True if it has all keys of another scope. */
+    boolean covers(LockScope other) {
+        return Arrays.compareUnsigned(from, other.from) <= 0
+                && (to.isEmpty() || other.to.isPresent() && Arrays.compareUnsigned(other.to.get(), to.get()) <= 0);
     }
 
     boolean overlaps(LockScope other) {

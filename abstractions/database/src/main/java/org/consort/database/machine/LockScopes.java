@@ -1,18 +1,33 @@
 package org.consort.database.machine;
 
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.consort.Registration;
+import org.consort.spi.abstraction.IntervalTree;
 
-/** The scopes of a table that are locked or waited for. Scopes of single keys are indexed by key, the others are in a list. Group's thread. */
+/** The scopes of a table that are locked or waited for. Group's thread. */
 final class LockScopes {
 
-    private final NavigableMap<byte[], List<LockScope>> points = new TreeMap<>(Arrays::compareUnsigned);
-    private final List<LockScope> ranges = new ArrayList<>();
+    /** Greater than all keys. */
+    private static final byte[] END = new byte[0];
+
+    private final NavigableMap<byte[], Set<LockScope>> points = new TreeMap<>(Arrays::compareUnsigned);
+    private final IntervalTree<byte[], LockScope> ranges = new IntervalTree<>(LockScopes::compare);
+    private final Map<LockScope, Registration> registrations = new IdentityHashMap<>();
+
+    private static int compare(byte[] one, byte[] other) {
+        return one == END || other == END
+                ? Boolean.compare(one == END, other == END)
+                : Arrays.compareUnsigned(one, other);
+    }
 
     boolean isEmpty() {
         return points.isEmpty() && ranges.isEmpty();
@@ -20,18 +35,18 @@ final class LockScopes {
 
     void add(LockScope scope) {
         if (scope.isPoint()) {
-            points.computeIfAbsent(scope.from(), key -> new ArrayList<>(1)).add(scope);
+            points.computeIfAbsent(scope.from(), key -> new LinkedHashSet<>(2)).add(scope);
         } else {
-            ranges.add(scope);
+            registrations.put(scope, ranges.add(scope.from(), scope.to().orElse(END), scope));
         }
     }
 
     void remove(LockScope scope) {
         if (!scope.isPoint()) {
-            ranges.remove(scope);
+            Optional.ofNullable(registrations.remove(scope)).ifPresent(Registration::close);
             return;
         }
-        List<LockScope> there = points.get(scope.from());
+        Set<LockScope> there = points.get(scope.from());
         if (there != null && there.remove(scope) && there.isEmpty()) {
             points.remove(scope.from());
         }
@@ -39,7 +54,7 @@ final class LockScopes {
 
     /** Whether any scope that overlaps this one matches. */
     boolean any(LockScope with, Predicate<LockScope> such) {
-        for (LockScope scope : ranges) {
+        for (LockScope scope : ranges.find(with.from(), with.to().orElse(END))) {
             if (scope.overlaps(with) && such.test(scope)) {
                 return true;
             }
@@ -47,10 +62,10 @@ final class LockScopes {
         if (with.isPoint()) {
             return anyAt(with.from(), such);
         }
-        NavigableMap<byte[], List<LockScope>> near = with.to().isPresent()
+        NavigableMap<byte[], Set<LockScope>> near = with.to().isPresent()
                 ? points.subMap(with.from(), true, with.to().get(), false)
                 : points.tailMap(with.from(), true);
-        for (Map.Entry<byte[], List<LockScope>> entry : near.entrySet()) {
+        for (Map.Entry<byte[], Set<LockScope>> entry : near.entrySet()) {
             if (entry.getValue().stream().anyMatch(such)) {
                 return true;
             }
@@ -60,8 +75,8 @@ final class LockScopes {
 
     /** Whether any scope that covers a key matches. */
     boolean anyOver(byte[] key, Predicate<LockScope> such) {
-        for (LockScope scope : ranges) {
-            if (scope.covers(key) && such.test(scope)) {
+        for (LockScope scope : ranges.isEmpty() ? List.<LockScope>of() : ranges.find(key, key)) {
+            if (such.test(scope)) {
                 return true;
             }
         }
@@ -69,7 +84,7 @@ final class LockScopes {
     }
 
     private boolean anyAt(byte[] key, Predicate<LockScope> such) {
-        List<LockScope> there = points.get(key);
+        Set<LockScope> there = points.get(key);
         if (there == null) {
             return false;
         }

@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.database.Grant;
 import org.consort.database.LockInfo;
+import org.consort.database.LockRequest;
 import org.consort.database.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -189,19 +191,55 @@ final class LockTable {
         }
     }
 
-    private static TreeSet<LockHold> waitingFor(Collection<LockHold> gone) {
+    /** The requests that may have waited for these locks alone. */
+    private TreeSet<LockHold> waitingFor(Collection<LockHold> gone) {
         TreeSet<LockHold> candidates = new TreeSet<>();
+        // Thousands may have waited for the same row.
+        Set<LockRequest.Scope> seen = new HashSet<>();
         for (LockHold hold : gone) {
             for (LockScope scope : hold.scopes()) {
-                scope.others().any(scope, other -> {
-                    if (!other.hold().isHeld()) {
-                        candidates.add(other.hold());
+                if (seen.add(scope.scope())) {
+                    Optional<LockHold> holder = holder(scope);
+                    if (holder.isPresent()) {
+                        candidates.addAll(waiting.getOrDefault(holder.get().owner(), List.of()));
+                    } else {
+                        addWaiting(scope, candidates);
                     }
-                    return false;
-                });
+                }
             }
         }
         return candidates;
+    }
+
+    /** The lock that keeps all other owners from a scope. */
+    private static Optional<LockHold> holder(LockScope scope) {
+        AtomicReference<@Nullable LockHold> holder = new AtomicReference<>();
+        scope.others().any(scope, other -> {
+            boolean holds = other.exclusive() && other.hold().isHeld() && other.covers(scope);
+            if (holds) {
+                holder.set(other.hold());
+            }
+            return holds;
+        });
+        return Optional.ofNullable(holder.get());
+    }
+
+    /** Not those that wait for the first one that wants all of the scope for itself, whether that is granted now or not. */
+    private static void addWaiting(LockScope scope, Collection<LockHold> candidates) {
+        AtomicReference<@Nullable LockHold> first = new AtomicReference<>();
+        scope.others().any(scope, other -> {
+            LockHold hold = other.hold();
+            LockHold before = first.get();
+            // See blocks(): only owners that hold something are granted more before earlier requests.
+            boolean isBehind = before != null && before.lock() < hold.lock() && hold.owner() == hold.lock();
+            if (!hold.isHeld() && !isBehind && (scope.exclusive() || other.exclusive())) {
+                candidates.add(hold);
+                if (other.exclusive() && other.covers(scope) && (before == null || hold.lock() < before.lock())) {
+                    first.set(hold);
+                }
+            }
+            return false;
+        });
     }
 
     /** The locks and requests whose deadline has passed. */

@@ -26,6 +26,7 @@ final class RowStore {
     private final WriteHistory history;
     private final TreeSet<RowVersion> expiring = new TreeSet<>(BY_EXPIRY);
     private volatile long revision;
+    private long heapBytes;
     private long ticks;
     private @Nullable RowVersion first;
     private @Nullable RowVersion last;
@@ -40,6 +41,7 @@ final class RowStore {
     RowStore emptied() {
         RowStore emptied = new RowStore(revision, revision, ticks);
         directory.tables().forEach(table -> emptied.directory.add(table.emptied()));
+        emptied.heapBytes = heapBytes;
         return emptied;
     }
 
@@ -60,6 +62,11 @@ final class RowStore {
     @Nullable
     RowVersions versions(Table table, byte[] key) {
         return cache.find(table, key);
+    }
+
+    /** The approximate memory that the rows take. Other threads may see an earlier number. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     /** The log's time, in ticks. */
@@ -122,11 +129,12 @@ final class RowStore {
     /** Drops a table and the whole history, which would otherwise refer to rows that are gone. */
     void drop(Table table, long at) {
         directory.remove(table);
+        heapBytes -= table.heapBytes();
         cache.clear();
         expiring.removeIf(version -> version.versions.table == table);
-        revision = at;
         history.compact(at);
         history.forget(table);
+        revision = at;
     }
 
     /** Creates a table. */
@@ -138,7 +146,7 @@ final class RowStore {
     /** Takes over the versions of a row from a snapshot, newest first. */
     void adopt(RowVersions versions) {
         RowVersion row = versions.row();
-        versions.table.count(null, row);
+        count(versions.table, null, row);
         if (row != null && row.expires > 0) {
             expiring.add(row);
         }
@@ -158,11 +166,17 @@ final class RowStore {
         }
     }
 
+    private void count(Table table, @Nullable RowVersion before, @Nullable RowVersion after) {
+        long was = table.heapBytes();
+        table.count(before, after);
+        heapBytes += table.heapBytes() - was;
+    }
+
     private void append(RowVersion version) {
         RowVersions versions = version.versions;
         RowVersion before = versions.head;
         version.previous = before;
-        versions.table.count(before, version);
+        count(versions.table, before, version);
         if (before != null && before.expires > 0) {
             expiring.remove(before);
         }

@@ -83,6 +83,11 @@ final class Table {
         }
     }
 
+    /** The approximate memory that its rows take. */
+    long heapBytes() {
+        return bytes + rows * (Limits.ROW_HEAP_BYTES - TableInfo.ROW_BYTES);
+    }
+
     TableInfo info() {
         return new TableInfo(name, created, rows, bytes, quota);
     }

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.database.Refusal;
-import org.consort.database.TableInfo;
 import org.consort.spi.Nearest;
 import org.jspecify.annotations.Nullable;
 
@@ -67,14 +66,6 @@ final class TableDirectory {
     /** All tables, by name. Any thread. */
     Collection<Table> tables() {
         return byName.values();
-    }
-
-    /** The approximate memory that the rows of all tables take. */
-    long heapBytes() {
-        return tables().stream()
-                .map(Table::info)
-                .mapToLong(table -> table.bytes() + table.rows() * (Limits.ROW_HEAP_BYTES - TableInfo.ROW_BYTES))
-                .sum();
     }
 
     DeclinedException missing(String name) {

@@ -124,21 +124,26 @@ final class TransactionRecorder implements Session {
 
     /** Adds the writes to the commit. Without locks, adds conditions for what was read before them. */
     void complete() {
+        addTo(commit);
+    }
+
+    /** The same for another commit. */
+    void addTo(Transaction.Builder to) {
         boolean writes = written.values().stream().anyMatch(rows -> !rows.isEmpty());
         if (!writes) {
             return;
         }
         if (scopes.isEmpty()) {
-            readRows.forEach((table, rows) -> rows.forEach((key, at) -> commit.ifRevision(table, key, at)));
+            readRows.forEach((table, rows) -> rows.forEach((key, at) -> to.ifRevision(table, key, at)));
             readRanges.forEach(
-                    (table, ranges) -> ranges.forEach(range -> commit.ifUnchanged(table, range, reading.revision())));
+                    (table, ranges) -> ranges.forEach(range -> to.ifUnchanged(table, range, reading.revision())));
         }
-        written.forEach((table, rows) -> rows.forEach((key, row) -> write(table, key, row)));
+        written.forEach((table, rows) -> rows.forEach((key, row) -> write(to, table, key, row)));
     }
 
-    private void write(String table, Key key, Optional<Row> row) {
+    private void write(Transaction.Builder to, String table, Key key, Optional<Row> row) {
         if (row.isEmpty()) {
-            commit.delete(table, key);
+            to.delete(table, key);
             return;
         }
         ByteBuffer value = row.get().value();
@@ -146,9 +151,9 @@ final class TransactionRecorder implements Session {
         value.get(bytes);
         Duration timeToLive = timesToLiveIn(table).get(key);
         if (timeToLive == null) {
-            commit.put(table, key, bytes);
+            to.put(table, key, bytes);
         } else {
-            commit.put(table, key, bytes, timeToLive);
+            to.put(table, key, bytes, timeToLive);
         }
     }
 

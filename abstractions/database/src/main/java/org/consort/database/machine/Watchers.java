@@ -1,47 +1,62 @@
 package org.consort.database.machine;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Registration;
-import org.consort.database.Event;
-import org.consort.database.Key;
-import org.consort.database.Row;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 
 /**
- * Notifies listeners of the events in the history. Each listener has its own position, from which it continues on the
- * callback thread, so a slow listener delays only other callbacks. Events that leave the history before a listener has got
- * them are reported as compacted.
+ * Notifies listeners of the events in the history, on the callback thread. Watches that are up to date share one reader. Those
+ * that begin at an earlier revision share another one until they have caught up.
  */
 final class Watchers {
 
-    private static final int AT_ONCE = 256;
-    private static final Event.Kind[] KINDS = {Event.Kind.PUT, Event.Kind.DELETED, Event.Kind.EXPIRED};
+    /** A state that was adopted from another line of the group: the writes before it may be others, whatever its revision. */
+    private static final long OTHER_LINE = -1;
 
     private final LocalRegistry registry;
-    private final List<Watcher> all = new CopyOnWriteArrayList<>();
+    private final Map<Watch, Watcher> all = new ConcurrentHashMap<>();
+    /** Those that no reader has yet. */
+    private final Queue<Watcher> added = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean awake = new AtomicBoolean();
+    /** The earliest revision of a state that was adopted since the last callback, or {@link #OTHER_LINE}. */
+    private final AtomicLong adopted = new AtomicLong(Long.MAX_VALUE);
+
+    /** See {@link org.consort.View#line}. 0 before the first view. */
+    private volatile long line;
+
+    /** Writes up to this revision may not be those that watches were notified of. Callback thread. */
+    private long begin;
+
+    private final HistoryReader current = new HistoryReader();
+    private final HistoryReader late = new HistoryReader();
 
     Watchers(LocalRegistry registry) {
         this.registry = registry;
     }
 
     Registration add(Watch watch, WatchListener listener) {
-        if (all.stream().anyMatch(watcher -> watcher.watch == watch)) {
+        Watcher watcher = new Watcher(watch, listener, registry);
+        if (all.putIfAbsent(watch, watcher) != null) {
             throw new IllegalStateException(
                     "this watch already has a listener, and reports each event once: create another");
         }
-        Watcher watcher = new Watcher(watch, listener);
-        registry.serving()
-                .ifPresent(machine -> watch.begin(machine.state().store().revision()));
-        all.add(watcher);
-        registry.serving().ifPresent(watcher::wake);
+        added.add(watcher);
+        registry.serving().ifPresent(machine -> {
+            watch.begin(machine.state().store().revision());
+            wake(machine);
+        });
         return () -> {
-            watcher.closed = true;
-            all.remove(watcher);
+            all.remove(watch, watcher);
+            added.remove(watcher);
+            watcher.close();
         };
     }
 
@@ -51,123 +66,65 @@ final class Watchers {
 
     /** Something was written. Costs nothing if nobody watches. */
     void wake(DatabaseStateMachine machine) {
-        if (!all.isEmpty()) {
-            all.forEach(watcher -> watcher.wake(machine));
+        if (!all.isEmpty() && !awake.get() && awake.compareAndSet(false, true)) {
+            machine.context().callback(this::read);
         }
     }
 
-    /** A state machine starts to serve, with its initial state. */
-    void begin(DatabaseStateMachine machine) {
-        all.forEach(watcher -> watcher.watch.begin(machine.state().store().revision()));
+    /** A state machine starts to serve, with its initial state, in a view of this line. */
+    void begin(DatabaseStateMachine machine, long inLine) {
+        long revision = machine.state().store().revision();
+        added.forEach(watcher -> watcher.watch().begin(revision));
+        adopted.accumulateAndGet(line == 0 || line == inLine ? revision : OTHER_LINE, Math::min);
+        line = inLine;
         wake(machine);
     }
 
-    /** One registration. */
-    private final class Watcher {
-        private final Watch watch;
-        private final WatchListener listener;
-        private final byte[] from;
-        private final Optional<byte[]> to;
-        private final AtomicBoolean awake = new AtomicBoolean();
-        private volatile boolean closed;
-
-        /** The last revision that was reported to this registration. Callback thread. */
-        private long heard;
-
-        Watcher(Watch watch, WatchListener listener) {
-            this.watch = watch;
-            this.listener = listener;
-            this.from = watch.range().from().bytes();
-            this.to = watch.range().to().map(Key::bytes);
-        }
-
-        void wake(DatabaseStateMachine machine) {
-            if (!closed && !awake.get() && awake.compareAndSet(false, true)) {
-                machine.context().callback(this::read);
-            }
-        }
-
-        private void read() {
-            awake.set(false);
-            Optional<DatabaseStateMachine> machine = registry.serving();
-            if (machine.isEmpty()) {
-                return;
-            }
-            DatabaseState state = machine.get().state();
-            if (state.isEmptied()) {
-                return;
-            }
-            RowStore store = state.store();
-            try {
-                for (int i = 0; i < AT_ONCE && !closed; i++) {
-                    if (!next(store)) {
-                        return;
-                    }
-                }
-                // Let other callbacks run first.
-                wake(machine.get());
-            } catch (RuntimeException e) {
-                // The event was delivered, and the position has advanced. The exception, which the host reports, does
-                // not lose the events that follow.
-                wake(machine.get());
-                throw e;
-            }
-        }
-
-        /** Reports the next write; returns false if there is none. */
-        private boolean next(RowStore store) {
-            long told = watch.told();
-            long present = store.revision();
-            if (told > present) {
-                // A watch that begins at a later revision waits for it. If it has already reported later events, this
-                // member has adopted an earlier state.
-                return heard > present && skip(told, present);
-            }
-            RowVersion commit = store.history().after(told);
-            if (store.history().floor() > told) {
-                return skip(told, store.history().floor());
-            }
-            if (commit == null || commit.revision > store.revision()) {
-                return false;
-            }
-            List<Event> events = eventsOf(commit);
-            if (store.history().floor() >= commit.revision) {
-                return skip(told, store.history().floor());
-            }
-            watch.told(commit.revision);
-            heard = commit.revision;
-            if (!events.isEmpty()) {
-                listener.changed(commit.revision, events);
-            }
-            return true;
-        }
-
-        private boolean skip(long told, long to) {
-            watch.told(to);
-            heard = to;
-            registry.counters().compacted.increment();
-            listener.compacted(told, to);
-            return true;
-        }
-
-        private List<Event> eventsOf(RowVersion commit) {
-            List<Event> events = new ArrayList<>(1);
-            for (RowVersion version = commit; version != null; version = version.sibling) {
-                if (version.versions.table.name.equals(watch.table()) && isIn(version.versions.key)) {
-                    events.add(event(version));
-                }
-            }
-            return events;
-        }
-
-        private boolean isIn(byte[] key) {
-            return TransactionExecutor.isIn(key, from, to);
-        }
+    /** The state machine goes on in a view of this line. */
+    void follow(long inLine) {
+        line = inLine;
     }
 
-    private static Event event(RowVersion version) {
-        Key key = Key.of(version.versions.key);
-        Optional<Row> row = version.isRow() ? Optional.of(SnapshotReads.row(version)) : Optional.empty();
-        return new Event(key, KINDS[version.kind], row);
+    private void read() {
+        awake.set(false);
+        registry.serving().ifPresent(machine -> {
+            DatabaseState state = machine.state();
+            if (!state.isEmptied() && !read(state.store())) {
+                // Let other callbacks run first.
+                wake(machine);
+            }
+        });
+    }
+
+    /** Returns false if there is more to read. */
+    private boolean read(RowStore store) {
+        long revision = store.revision();
+        long earliest = adopted.getAndSet(Long.MAX_VALUE);
+        if (earliest == OTHER_LINE) {
+            begin = revision;
+            current.skip(revision);
+            late.skip(revision);
+        } else {
+            current.adopt(earliest);
+            late.adopt(earliest);
+        }
+        for (int i = 0; i < HistoryReader.AT_ONCE && !added.isEmpty(); i++) {
+            Optional.ofNullable(added.poll()).ifPresent(watcher -> admit(watcher, revision));
+        }
+        boolean isAtEnd = current.read(store) & late.read(store);
+        late.moveTo(current);
+        return isAtEnd && added.isEmpty();
+    }
+
+    /** Gives a watch to a reader. If it begins before both, it has to wait until the late ones have caught up. */
+    private void admit(Watcher watcher, long revision) {
+        watcher.watch().begin(revision);
+        if (watcher.watch().told() < begin) {
+            watcher.skip(new AtomicLong(begin), begin);
+        }
+        if (!current.add(watcher, revision)
+                && !late.add(watcher, watcher.watch().told())) {
+            added.add(watcher);
+        }
     }
 }

@@ -127,18 +127,19 @@ final class WriteHistory {
     @Nullable
     RowVersion after(long revision) {
         long low = first;
-        long high = next;
+        long end = next;
+        long high = end;
         while (low < high) {
             long middle = low + (high - low) / 2;
             RowVersion version = ring.get((int) middle & MASK);
-            // An empty slot was dropped during this search, so it lies before.
-            if (version == null || version.revision <= revision) {
+            // A write that was dropped during this search lies before. Its slot is empty, or has a new write.
+            if (version == null || middle < first || version.revision <= revision) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
-        return low < next ? ring.get((int) low & MASK) : null;
+        return low < end ? ring.get((int) low & MASK) : null;
     }
 
     private RowVersion slot(long at) {

@@ -26,12 +26,16 @@ import org.consort.testkit.abstraction.StubGroup;
 /** Members that share one log, which a test advances by hand. All of them apply an entry before the next one. One thread. */
 final class Cluster {
 
+    /** How much memory rows may take at each member. */
+    static final long HEAP_BYTES = 16L << 20;
+
     private static final int MOST_TURNS = 100_000;
 
     final List<Node> nodes = new ArrayList<>();
     private final Deque<Runnable> submissions = new ArrayDeque<>();
     private View view;
     private long index = 1;
+    private long line = 1;
 
     Cluster(int members) {
         List<Member> all = new ArrayList<>();
@@ -104,9 +108,15 @@ final class Cluster {
         nodes.forEach(node -> node.machine.viewChanged(view));
     }
 
+    /** The group continues on another line, as after a partition. */
+    void changeLine() {
+        line++;
+        change(view.members());
+    }
+
     private View view(List<Member> members) {
         return new View(
-                1,
+                line,
                 index,
                 index,
                 View.Policy.MAJORITY,
@@ -146,7 +156,7 @@ final class Cluster {
         Node(Member member) {
             super(new StubGroup(member::id, () -> view, () -> null));
             this.member = member;
-            this.model = new DatabaseModel(group(), 8);
+            this.model = new DatabaseModel(group(), 8, new HeapLimit(HEAP_BYTES));
             this.machine = (DatabaseStateMachine) model.machine(this);
         }
 

@@ -3,13 +3,16 @@ package org.consort.database.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
@@ -22,7 +25,10 @@ import org.consort.database.Range;
 import org.consort.database.Refusal;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
+import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 class LockTableTest {
@@ -303,6 +309,92 @@ class LockTableTest {
         assertTrue(next.join().isDone());
         assertEquals(
                 Optional.of(Refusal.LOCKED), cluster.settled(joiner.drop("t")).refusal());
+    }
+
+    /** Requests of all kinds come and go: some are given up, some time out, members leave with theirs. */
+    @RepeatedTest(20)
+    void nobody_waits_for_nothing(RepetitionInfo seed) {
+        SeededRandom random = new SeededRandom(seed.getCurrentRepetition());
+        List<CompletableFuture<Reply<Grant>>> asked = new ArrayList<>();
+        for (int step = 0; step < 1_500; step++) {
+            Database at = cluster.at(random.below(cluster.nodes.size()));
+            int what = random.below(100);
+            if (what < 50 || asked.isEmpty()) {
+                List<Grant> held = granted(asked);
+                LockRequest request = anyRequest(random);
+                asked.add(
+                        at.lock(held.isEmpty() || random.chance(0.7) ? request : request.heldWith(random.pick(held))));
+            } else if (what < 70) {
+                asked.remove(random.below(asked.size())).cancel(false);
+            } else if (what < 95) {
+                granted(asked).stream().findFirst().ifPresent(at::unlock);
+            } else if (what < 99) {
+                cluster.tick(1);
+            } else if (cluster.nodes.size() > 2) {
+                cluster.crash(cluster.nodes.size() - 1);
+            } else {
+                cluster.join();
+            }
+            cluster.settle();
+            LockTable locks = cluster.nodes.get(0).machine.state().locks();
+            locks.all().stream()
+                    .filter(hold -> !hold.isHeld())
+                    .forEach(hold -> assertFalse(locks.blockers(hold, 1).isEmpty(), hold + " waits for nothing"));
+        }
+    }
+
+    private static List<Grant> granted(List<CompletableFuture<Reply<Grant>>> asked) {
+        return asked.stream()
+                .filter(each -> each.isDone() && each.join().isDone())
+                .map(each -> each.join().orThrow())
+                .toList();
+    }
+
+    private static LockRequest anyRequest(SeededRandom random) {
+        LockRequest request = LockRequest.exclusive("t", anyRange(random));
+        for (int more = random.below(3); more > 0; more--) {
+            request = request.and(
+                    random.chance(0.5)
+                            ? LockRequest.shared("t", anyRange(random))
+                            : LockRequest.exclusive("t", anyRange(random)));
+        }
+        return random.chance(0.3) ? request.waitAtMost(Duration.ofMillis(100 * random.between(1, 20))) : request;
+    }
+
+    private static Range anyRange(SeededRandom random) {
+        Key from = Key.of("k" + random.below(5));
+        return switch (random.below(6)) {
+            case 0 -> Range.all();
+            case 1 -> Range.from(from);
+            default -> Range.only(from);
+        };
+    }
+
+    @Test
+    void a_lock_that_thousands_wait_for_passes_on_at_once_and_so_does_the_place_of_one_that_gives_up() {
+        LockTable locks = new LockTable();
+        Table table = new Table("t", 1, 1);
+        List<LockHold> all = new ArrayList<>();
+        byte[] key = {1};
+        for (long lock = 1; lock <= Limits.LOCKS; lock++) {
+            LockHold hold = new LockHold(lock, lock, new MemberId("a", 1));
+            hold.scopes().add(new LockScope(hold, table, key, Optional.of(new byte[] {1, 0}), true));
+            locks.request(hold, new Receipt(1, lock), true, 0);
+            all.add(hold);
+        }
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+            for (int last = Limits.LOCKS - 1; last >= Limits.LOCKS / 2; last--) {
+                release(locks, all.get(last), List.of());
+            }
+            for (int first = 0; first < Limits.LOCKS / 2 - 1; first++) {
+                release(locks, all.get(first), List.of(all.get(first + 1)));
+            }
+        });
+    }
+
+    private static void release(LockTable locks, LockHold hold, List<LockHold> next) {
+        assertEquals(
+                next, locks.release(List.of(hold), new Receipt(1, 100_000), 0).granted());
     }
 
     private Grant lock(Database at, LockRequest request) {

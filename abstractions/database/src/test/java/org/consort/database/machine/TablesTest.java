@@ -125,6 +125,34 @@ class TablesTest {
     }
 
     @Test
+    void rows_that_a_node_has_no_memory_for_are_refused_and_others_can_be_changed_and_deleted() {
+        byte[] value = new byte[Transaction.VALUE_BYTES];
+        cluster.settled(a.create("u")).orThrow();
+        int rows = (int) (Cluster.HEAP_BYTES / (value.length + Limits.ROW_HEAP_BYTES + Long.BYTES));
+        for (long i = 0; i < rows; i++) {
+            cluster.settled(a.put(i % 2 == 0 ? "t" : "u", Key.of(i), value)).orThrow();
+        }
+        Key next = Key.of((long) rows);
+        Reply<Long> full = cluster.settled(b.put("t", next, value));
+        assertEquals(Optional.of(Refusal.QUOTA), full.refusal());
+        assertTrue(full.toString().contains("database.limit.bytes"), full.toString());
+        assertEquals(
+                Optional.of(Refusal.QUOTA),
+                cluster.settled(b.compareAndPut("t", next, 0, value)).refusal());
+        Transaction more = Transaction.of().put("u", next, value).done();
+        assertEquals(Optional.of(Refusal.QUOTA), cluster.settled(b.submit(more)).refusal());
+
+        cluster.settled(b.put("t", Key.of(0L), value)).orThrow();
+        Transaction instead =
+                Transaction.of().delete("t", Key.of(0L)).put("u", next, value).done();
+        cluster.settled(b.submit(instead)).orThrow();
+        cluster.settled(b.delete("u", next)).orThrow();
+        cluster.settled(b.put("t", next, value)).orThrow();
+        cluster.settled(b.drop("u")).orThrow();
+        cluster.settled(b.put("t", Key.of(1L), value)).orThrow();
+    }
+
+    @Test
     void transactions_that_disturb_each_other_wait_for_their_turn() {
         List<CompletableFuture<Reply<Integer>>> all = new ArrayList<>();
         for (int i = 0; i < 60; i++) {

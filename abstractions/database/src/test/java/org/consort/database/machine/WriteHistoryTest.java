@@ -80,7 +80,7 @@ class WriteHistoryTest {
     @Test
     void what_was_served_last_is_readable_until_the_next_comes_unless_both_would_take_too_much() {
         DatabaseStateMachine last = cluster.nodes.get(0).machine;
-        long taken = last.state().store().directory().heapBytes();
+        long taken = last.state().store().heapBytes();
         assertEquals(KEY.length + 1 + Limits.ROW_HEAP_BYTES, taken);
         long revision = database.revision();
         LocalRegistry registry = new LocalRegistry();
@@ -103,6 +103,27 @@ class WriteHistoryTest {
             late.writeTo(out);
             assertArrayEquals(early, out.toByteArray());
         }
+    }
+
+    /** A reader that has fallen behind reads what the writer is about to overwrite. */
+    @Test
+    void a_reader_at_the_end_of_the_history_skips_no_write() throws InterruptedException {
+        WriteHistory history = new WriteHistory(0);
+        RowVersions row = new RowVersions(new Table("t", 1, 1), KEY);
+        Thread writer = new Thread(() -> {
+            for (int revision = 1; revision <= 3_000_000; revision++) {
+                history.add(new RowVersion(row, revision, RowVersion.PUT, RowVersion.NO_VALUE, 0));
+            }
+        });
+        writer.start();
+        for (int i = 0; writer.isAlive(); i++) {
+            long after = history.floor() + i % 16;
+            RowVersion next = history.after(after);
+            if (next != null && history.floor() <= after) {
+                assertEquals(after + 1, next.revision);
+            }
+        }
+        writer.join();
     }
 
     private void overwrite(int times) {

@@ -128,6 +128,7 @@ final class EquilibriumApi implements Equilibrium {
     @Override
     @SuppressWarnings("unchecked")
     public <T> Registration onSettled(String name, Kind<T> kind, double epsilon, SettledListener<T> listener) {
+        requireNonNull(listener, "listener");
         if (!(epsilon >= kind.epsilon())) {
             throw new IllegalArgumentException("an ε of " + epsilon + " for '" + name + "', whose members stop at "
                     + kind.epsilon() + ": use that, or more");

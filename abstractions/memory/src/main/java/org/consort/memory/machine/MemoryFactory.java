@@ -19,7 +19,6 @@ public final class MemoryFactory implements AbstractionFactory {
     static final String NAME = "memory";
 
     private static final String LIMIT = "limit.bytes";
-    private static final long LIMIT_BY_DEFAULT = 2L << 30;
 
     /** Called by the service runtime or the service loader. */
     public MemoryFactory() {}
@@ -42,6 +41,7 @@ public final class MemoryFactory implements AbstractionFactory {
     @Override
     public Model create(Settings settings, Group group) {
         Settings known = settings.allow(List.of(LIMIT));
-        return new MemoryModel(group, known.number(LIMIT, LIMIT_BY_DEFAULT, 0, Limits.ALL_BYTES));
+        long half = Math.min(Runtime.getRuntime().maxMemory() / 2, Limits.ALL_BYTES);
+        return new MemoryModel(group, known.number(LIMIT, half, 0, Limits.ALL_BYTES));
     }
 }

@@ -37,6 +37,7 @@ final class MemoryStateMachine implements Abstraction {
     private volatile boolean stopped;
     private final AtomicBoolean armed = new AtomicBoolean();
     private boolean serves;
+    private long line;
 
     MemoryStateMachine(Context context, LocalRegistry registry) {
         this.context = context;
@@ -98,10 +99,9 @@ final class MemoryStateMachine implements Abstraction {
             WriteOperation operation = WriteOperation.read(in, state.regions());
             long before = operation.write();
             fate = Publication.Fate.APPLIED;
-            if (registry.watchers().updateIndex()) {
-                state.at(entry.epoch(), entry.index());
-                registry.watchers().wrote(this, entry.index(), operation);
-            }
+            // Before it looks for watches: one that is added now begins either before this entry or after it.
+            state.at(entry.epoch(), entry.index());
+            registry.watchers().wrote(this, entry.index(), operation);
             return entry.isLocal() && operation.isAnswered() ? ResponseCodec.number(before) : NOTHING;
         } finally {
             // Settle it before the next entry is written: a session that reads its own write must not miss later
@@ -211,7 +211,9 @@ final class MemoryStateMachine implements Abstraction {
 
     @Override
     public void viewChanged(View view) {
+        line = view.line();
         enter();
+        registry.watchers().follow(line);
         state.barriers().removeAll(member -> !view.contains(member));
     }
 
@@ -264,7 +266,7 @@ final class MemoryStateMachine implements Abstraction {
         }
         serves = true;
         registry.serve(this);
-        registry.watchers().begin(this);
+        registry.watchers().begin(this, line);
         abandonOwn();
     }
 

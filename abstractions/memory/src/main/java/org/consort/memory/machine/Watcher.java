@@ -34,6 +34,7 @@ final class Watcher {
     private enum Kind {
         CHANGED,
         DROPPED,
+        OVERFLOWED,
         MISSED,
         BEGAN,
         REACHED
@@ -42,7 +43,6 @@ final class Watcher {
     private final Watch watch;
     private final WatchListener listener;
     private final LocalRegistry registry;
-    private final long number;
     private final Queue<Event> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean awake = new AtomicBoolean();
@@ -56,25 +56,10 @@ final class Watcher {
 
     private long gatheredBytes;
 
-    Watcher(Watch watch, WatchListener listener, LocalRegistry registry, long number) {
-        this.number = number;
+    Watcher(Watch watch, WatchListener listener, LocalRegistry registry) {
         this.watch = watch;
         this.listener = listener;
         this.registry = registry;
-    }
-
-    /** Greater than those of earlier registrations. */
-    long number() {
-        return number;
-    }
-
-    String region() {
-        return watch.region();
-    }
-
-    /** The first byte of the range. */
-    long offset() {
-        return watch.offset();
     }
 
     /** The first byte after the range. */
@@ -87,12 +72,16 @@ final class Watcher {
         queue.clear();
     }
 
-    /** A state machine starts to serve, with everything up to this index. */
-    void begin(MemoryStateMachine machine, long index) {
+    /**
+     * A state machine starts to serve, with everything up to this index.
+     *
+     * @param isOther whether the state comes from another line of the group: earlier events may be others, whatever their index
+     */
+    void begin(MemoryStateMachine machine, long index, boolean isOther) {
         // A watch that has already reported something may have missed events before the state that this state machine
         // has adopted.
         if (watch.told() >= 0) {
-            queue.add(new Event(Kind.BEGAN, index, List.of(), 0));
+            queue.add(new Event(isOther ? Kind.MISSED : Kind.BEGAN, index, List.of(), 0));
         }
         watch.begin(index);
         // A callback that was scheduled in the previous incarnation may never run.
@@ -116,6 +105,10 @@ final class Watcher {
         }
         boolean isFull = queuedBytes.get() + event.bytes() > QUEUE_BYTES && queuedBytes.get() > 0;
         if (isFull) {
+            if (missed == 0) {
+                // No later write may come that would report the gap.
+                add(machine, new Event(Kind.OVERFLOWED, event.index(), List.of(), 0));
+            }
             missed = event.index();
             return;
         }
@@ -155,17 +148,17 @@ final class Watcher {
                     return;
                 }
                 queuedBytes.addAndGet(-event.bytes());
-                tell(event);
+                tell(machine, event);
             }
             wake(machine);
-        } catch (RuntimeException e) {
+        } catch (Exception | Error e) {
             // The event was delivered. The exception, which the host reports, does not lose the events that follow.
             wake(machine);
             throw e;
         }
     }
 
-    private void tell(Event event) {
+    private void tell(MemoryStateMachine machine, Event event) {
         long told = watch.told();
         switch (event.kind()) {
             case REACHED -> watch.told(Math.max(told, event.index()));
@@ -174,6 +167,7 @@ final class Watcher {
                     skip(told, event.index());
                 }
             }
+            case OVERFLOWED -> machine.context().execute(() -> tellMissed(machine));
             case MISSED -> skip(told, event.index());
             default -> {
                 if (event.index() > told) {
@@ -204,7 +198,7 @@ final class Watcher {
      * @return true if it is the first one of its entry
      */
     boolean gather(long offset, ByteBuffer written) {
-        long from = Math.max(offset, offset());
+        long from = Math.max(offset, watch.offset());
         long to = Math.min(offset + written.remaining(), end());
         ByteBuffer part = written.slice((int) (from - offset), (int) (to - from));
         gathered.add(new Change(from, Watchers.copy(part)));

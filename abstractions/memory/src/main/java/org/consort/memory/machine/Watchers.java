@@ -3,47 +3,47 @@ package org.consort.memory.machine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import org.consort.Registration;
 import org.consort.memory.Watch;
 import org.consort.memory.WatchListener;
+import org.consort.spi.abstraction.IntervalTree;
 
 /** The registered watches. */
 final class Watchers {
 
+    /** A byte of a region. */
+    private record Place(String region, long offset) {}
+
     private final LocalRegistry registry;
+    /** See {@link org.consort.View#line}. 0 before the first view. */
+    private volatile long line;
+
     private final Map<Watch, Watcher> all = new ConcurrentHashMap<>();
-    private final AtomicLong changes = new AtomicLong();
-
-    /** The watches of each region, as of the change {@link #indexed}. Group's thread. */
-    private Map<String, WatchIndex> regions = Map.of();
-
-    private long indexed;
+    private final IntervalTree<Place, Watcher> index =
+            new IntervalTree<>(Comparator.comparing(Place::region).thenComparingLong(Place::offset));
 
     Watchers(LocalRegistry registry) {
         this.registry = registry;
     }
 
     Registration add(Watch watch, WatchListener listener) {
-        Watcher watcher = new Watcher(watch, listener, registry, changes.incrementAndGet());
-        // Register the watcher first, and determine its position afterwards: entries that are applied in between are
-        // reported, and earlier ones are skipped.
+        Watcher watcher = new Watcher(watch, listener, registry);
         if (all.putIfAbsent(watch, watcher) != null) {
             throw new IllegalStateException(
                     "this watch already has a listener, and reports each event once: create another");
         }
-        changes.incrementAndGet();
+        // The position comes last: entries that are applied in between are reported, and earlier ones are skipped.
+        Registration indexed =
+                index.add(new Place(watch.region(), watch.offset()), new Place(watch.region(), watcher.end()), watcher);
         registry.serving()
-                .ifPresent(machine -> watcher.begin(machine, machine.state().index()));
+                .ifPresent(machine -> watcher.begin(machine, machine.state().index(), false));
         return () -> {
             watcher.close();
+            indexed.close();
             all.remove(watch, watcher);
-            changes.incrementAndGet();
         };
     }
 
@@ -51,58 +51,49 @@ final class Watchers {
         return all.size();
     }
 
-    /** Call it before {@link #wrote}. Returns false if nobody watches. Group's thread. */
-    boolean updateIndex() {
-        long now = changes.get();
-        if (now != indexed) {
-            Map<String, WatchIndex> next = new HashMap<>();
-            list().stream()
-                    .collect(Collectors.groupingBy(Watcher::region))
-                    .forEach((region, watchers) -> next.put(region, new WatchIndex(watchers)));
-            regions = next;
-            indexed = now;
-        }
-        return !regions.isEmpty();
-    }
-
-    /** In the order of their registration, so that a simulation can be repeated. */
-    private List<Watcher> list() {
-        return all.values().stream()
-                .sorted(Comparator.comparingLong(Watcher::number))
-                .toList();
-    }
-
     /** Called after an entry has written. Takes time for the watches that overlap the write, not for the others. */
     void wrote(MemoryStateMachine machine, long index, WriteOperation operation) {
+        if (this.index.isEmpty()) {
+            return;
+        }
         List<Watcher> concerned = new ArrayList<>(1);
         operation.report((region, offset, bytes) -> {
-            WatchIndex watches = regions.get(region.name());
-            if (watches != null) {
-                watches.forEach(offset, offset + bytes.remaining(), watcher -> {
+            if (bytes.hasRemaining()) {
+                for (Watcher watcher : find(region.name(), offset, offset + bytes.remaining() - 1)) {
                     if (watcher.gather(offset, bytes)) {
                         concerned.add(watcher);
                     }
-                });
+                }
             }
         });
         concerned.forEach(watcher -> watcher.changed(machine, index));
     }
 
-    /** A region was dropped. */
-    void dropped(MemoryStateMachine machine, long index, String region) {
-        list().stream()
-                .filter(watcher -> watcher.region().equals(region))
-                .forEach(watcher -> watcher.dropped(machine, index));
+    private List<Watcher> find(String region, long first, long last) {
+        return index.find(new Place(region, first), new Place(region, last));
     }
 
-    /** A state machine starts to serve, with its initial state. */
-    void begin(MemoryStateMachine machine) {
-        list().forEach(watcher -> watcher.begin(machine, machine.state().index()));
+    /** A region was dropped. */
+    void dropped(MemoryStateMachine machine, long index, String region) {
+        find(region, 0, Long.MAX_VALUE).forEach(watcher -> watcher.dropped(machine, index));
+    }
+
+    /** A state machine starts to serve, with its initial state, in a view of this line. */
+    void begin(MemoryStateMachine machine, long inLine) {
+        boolean isOther = line != 0 && line != inLine;
+        line = inLine;
+        index.values().forEach(watcher -> watcher.begin(machine, machine.state().index(), isOther));
+    }
+
+    /** The state machine goes on in a view of this line. */
+    void follow(long inLine) {
+        line = inLine;
     }
 
     /** A state machine has applied its last entry. */
     void stop(MemoryStateMachine machine) {
-        list().forEach(watcher -> watcher.reached(machine, machine.state().index()));
+        index.values()
+                .forEach(watcher -> watcher.reached(machine, machine.state().index()));
     }
 
     /** Copies borrowed bytes. */

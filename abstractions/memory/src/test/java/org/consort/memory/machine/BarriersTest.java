@@ -3,6 +3,7 @@ package org.consort.memory.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -142,5 +143,16 @@ class BarriersTest {
         cluster.crash(0);
         var unused = cluster.at(0).barrier("c", 2);
         assertTrue(cluster.settled(cluster.at(1).barrier("c", 2)).isDone());
+    }
+
+    @Test
+    void a_session_refuses_an_invalid_barrier_and_releases_nothing() {
+        cluster.settled(cluster.at(0).create("unreleased", 8)).orThrow();
+        Session session = Session.on(cluster.at(0));
+        session.region("unreleased").setLong(0, 1);
+
+        assertThrows(IllegalArgumentException.class, () -> session.barrier("step 1", 1));
+        assertThrows(IllegalArgumentException.class, () -> session.barrier("step", 0));
+        assertTrue(session.unreleasedBytes() > 0);
     }
 }

@@ -36,6 +36,7 @@ final class Cluster {
     private final List<Consumer<Node>> log = new ArrayList<>();
     private View view;
     private long index = 1;
+    private long line = 1;
 
     Cluster(int members) {
         List<Member> all = new ArrayList<>();
@@ -106,6 +107,12 @@ final class Cluster {
         return node;
     }
 
+    /** The group continues on another line, as after a partition. */
+    void changeLine() {
+        line++;
+        change(view.members());
+    }
+
     private void change(List<Member> members) {
         index++;
         view = view(members);
@@ -116,7 +123,7 @@ final class Cluster {
 
     private View view(List<Member> members) {
         int next = members.stream().mapToInt(Member::ordinal).max().orElse(0) + 1;
-        return new View(1, index, index, View.Policy.MAJORITY, List.of(), next, members);
+        return new View(line, index, index, View.Policy.MAJORITY, List.of(), next, members);
     }
 
     private static Member member(int ordinal) {

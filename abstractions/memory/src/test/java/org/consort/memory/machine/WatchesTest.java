@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class WatchesTest {
+    private static final int WRITES = 1_000;
 
     private final Cluster cluster = new Cluster(2);
     private final Session session = Session.on(cluster.at(0));
@@ -83,6 +84,20 @@ class WatchesTest {
         assertTimeoutPreemptively(Duration.ofSeconds(20), cluster::settle);
     }
 
+    @Test
+    void a_watch_reports_that_the_state_of_another_line_took_over_whatever_its_index() {
+        Cluster.Node node = cluster.nodes.get(1);
+        cluster.at(1).watch(Watch.of("r"), new RecordingListener());
+        cluster.settled(region.setRelease(1, new byte[] {1}));
+        byte[] state = node.save();
+        cluster.changeLine();
+        assertEquals(List.of("1=1"), heard);
+        node.restore(state);
+        cluster.changeLine();
+        cluster.settled(region.setRelease(1, new byte[] {2}));
+        assertEquals(List.of("1=1", "missed", "1=2"), heard);
+    }
+
     /** Notes the bytes that were reported, and those that should have been. */
     private record Noted(Watch watch, BitSet heard, BitSet expected) implements WatchListener {
         @Override
@@ -128,6 +143,31 @@ class WatchesTest {
     }
 
     @Test
+    void the_cost_of_a_write_does_not_depend_on_watches_that_it_does_not_touch() {
+        cluster.at(1).watch(Watch.of("r", 50_000, 1), new RecordingListener());
+        long withOne = fastestWriteNanos(50_000);
+        IntStream.range(0, 100_000)
+                .filter(at -> at != 50_000)
+                .forEach(at -> cluster.at(1).watch(Watch.of("r", at, 1), new RecordingListener()));
+
+        long withMany = fastestWriteNanos(50_000);
+
+        assertEquals(2 * WRITES, heard.size());
+        assertTrue(withMany < 10 * withOne, withMany + " ns with 100,000 watches, " + withOne + " ns with one");
+    }
+
+    /** A busy machine slows down some writes, but not all of them. */
+    private long fastestWriteNanos(int offset) {
+        long fastest = Long.MAX_VALUE;
+        for (int i = 0; i < WRITES; i++) {
+            long start = System.nanoTime();
+            cluster.settled(region.setRelease(offset, new byte[1])).orThrow();
+            fastest = Math.min(fastest, System.nanoTime() - start);
+        }
+        return fastest;
+    }
+
+    @Test
     void a_drop_is_told_and_the_watch_goes_on_with_the_next_region_of_the_name() {
         cluster.at(0).watch(Watch.of("r"), new RecordingListener());
         cluster.settled(cluster.at(1).drop("r")).orThrow();
@@ -147,11 +187,11 @@ class WatchesTest {
         // All entries are applied before any callback runs: the queue is full after the fourth.
         node.catchUp();
         node.settle();
-        assertEquals(3, heard.size());
+        assertEquals(List.of("missed"), heard.subList(3, heard.size()));
         cluster.nodes.get(1).lags = false;
         heard.clear();
         cluster.settled(region.setRelease(0, new byte[] {5})).orThrow();
-        assertEquals(List.of("missed", "0=5"), heard);
+        assertEquals(List.of("0=5"), heard);
         assertEquals("1", cluster.at(1).statistics().get("memory.compacted"));
     }
 

@@ -38,7 +38,7 @@ public final class PlainEncoding implements ValueEncoding {
 
     @Override
     public void check(Type type) {
-        Shapes.of(type, Map.of()).check(new HashSet<>());
+        Shapes.of(type).check(new HashSet<>());
     }
 
     @Override
@@ -61,7 +61,7 @@ public final class PlainEncoding implements ValueEncoding {
         SoftReference<Shape> known = shapes.get(type);
         Shape shape = known == null ? null : known.get();
         if (shape == null) {
-            shape = Shapes.of(type, Map.of());
+            shape = Shapes.of(type);
             shapes.put(type, new SoftReference<>(shape));
         }
         return shape;

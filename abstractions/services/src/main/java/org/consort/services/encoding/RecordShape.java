@@ -6,11 +6,10 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,23 +19,24 @@ final class RecordShape implements Shape {
 
     private record Part(Method accessor, Shape shape) {}
 
+    private final Type generic;
     private final Class<?> type;
-    private final Map<TypeVariable<?>, Type> bound;
     private volatile List<Part> parts = List.of();
     private volatile boolean ready;
 
-    RecordShape(Class<?> type, Map<TypeVariable<?>, Type> bound) {
-        this.type = type;
-        this.bound = Map.copyOf(bound);
+    RecordShape(Type generic) {
+        this.generic = generic;
+        this.type = TypeArguments.raw(generic);
     }
 
     private List<Part> parts() {
         if (!ready) {
             List<Part> found = new ArrayList<>();
+            TypeArguments arguments = TypeArguments.of(generic);
             for (RecordComponent component : type.getRecordComponents()) {
                 Method accessor = component.getAccessor();
                 accessor.setAccessible(true);
-                found.add(new Part(accessor, Shapes.of(component.getGenericType(), bound)));
+                found.add(new Part(accessor, Shapes.of(arguments.resolve(component.getGenericType()))));
             }
             parts = List.copyOf(found);
             ready = true;
@@ -46,7 +46,7 @@ final class RecordShape implements Shape {
 
     @Override
     public void check(Set<Type> seen) {
-        if (seen.add(type)) {
+        if (seen.add(generic)) {
             parts().forEach(part -> part.shape().check(seen));
         }
     }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import org.consort.spi.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /** Shapes of values without elements. All types but the primitives have a leading byte that says whether the value is null. */
@@ -110,7 +111,7 @@ final class ScalarShapes {
 
     private static Shape text(Function<Object, String> put, Function<String, Object> take) {
         return new Boxed(new Plain(
-                (value, out) -> out.bytes(put.apply(value).getBytes(StandardCharsets.UTF_8)),
+                (value, out) -> out.bytes(Utf8.encode(put.apply(value))),
                 in -> take.apply(new String(in.bytes(), StandardCharsets.UTF_8))));
     }
 

@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Optional;
@@ -13,19 +14,25 @@ import org.consort.service.ServiceInfo.Role;
  * @param since index of the entry that gave it this role; for a member that fetches the state, it identifies the fetch
  * @param donor the member that sends the state, if this one fetches it
  * @param chunks how many chunks of the state are in the log
+ * @param properties those of its object
  */
-record Carrier(MemberId member, Role role, long since, Optional<MemberId> donor, int chunks) {
+record Carrier(
+        MemberId member, Role role, long since, Optional<MemberId> donor, int chunks, ServiceProperties properties) {
 
-    static Carrier of(MemberId member, Role role, long since) {
-        return new Carrier(member, role, since, Optional.empty(), 0);
+    static Carrier dormant(MemberId member, long since) {
+        return new Carrier(member, Role.DORMANT, since, Optional.empty(), 0, ServiceProperties.NONE);
     }
 
-    static Carrier fetching(MemberId member, MemberId donor, long since) {
-        return new Carrier(member, Role.FETCHING, since, Optional.of(donor), 0);
+    static Carrier live(MemberId member, long since, ServiceProperties properties) {
+        return new Carrier(member, Role.LIVE, since, Optional.empty(), 0, properties);
+    }
+
+    static Carrier fetching(MemberId member, MemberId donor, long since, ServiceProperties properties) {
+        return new Carrier(member, Role.FETCHING, since, Optional.of(donor), 0, properties);
     }
 
     Carrier further() {
-        return new Carrier(member, role, since, donor, chunks + 1);
+        return new Carrier(member, role, since, donor, chunks + 1, properties);
     }
 
     boolean is(Role wanted) {
@@ -41,9 +48,11 @@ record Carrier(MemberId member, Role role, long since, Optional<MemberId> donor,
             write(out, donor.get());
         }
         out.writeInt(chunks);
+        out.writeInt(properties.bytes().length);
+        out.write(properties.bytes());
     }
 
-    static Carrier read(DataInput in) throws IOException {
+    static Carrier read(DataInputStream in) throws IOException {
         MemberId member = member(in);
         int role = in.readUnsignedByte();
         if (role >= Role.values().length) {
@@ -51,7 +60,13 @@ record Carrier(MemberId member, Role role, long since, Optional<MemberId> donor,
         }
         long since = in.readLong();
         Optional<MemberId> donor = in.readBoolean() ? Optional.of(member(in)) : Optional.empty();
-        return new Carrier(member, Role.values()[role], since, donor, in.readInt());
+        return new Carrier(
+                member,
+                Role.values()[role],
+                since,
+                donor,
+                in.readInt(),
+                ServiceProperties.read(SavedServices.bytes(in, ServiceProperties.MOST_BYTES)));
     }
 
     private static void write(DataOutput out, MemberId id) throws IOException {

@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.Outcome;
@@ -15,6 +16,8 @@ final class CarrierRegistration {
 
     /** How many half seconds to wait before a member founds the service anew: another member may have the state and be about to register. */
     private static final int TIMEOUT_TICKS = 6;
+
+    private static final byte[] NOTHING = {};
 
     private final ServicesStateMachine machine;
     private final String name;
@@ -35,9 +38,9 @@ final class CarrierRegistration {
         return leaving;
     }
 
-    /** The initial state of the service, if this member founds it. */
-    byte[] initial() {
-        return initial.orElse(new byte[0]);
+    /** This object serves from now on. */
+    void attached(RegisteredObject object) {
+        served = Optional.of(object);
     }
 
     /** An object was registered or its registration was closed. */
@@ -95,20 +98,18 @@ final class CarrierRegistration {
     }
 
     /** Whether the log agrees with what this member has. */
-    boolean isSettled() {
+    private boolean isSettled() {
         if (asking || leaving) {
             return false;
         } else if (object().isPresent()) {
-            return isLive();
+            return isLive() && isDescribed();
         }
         return carrier().map(carrier -> carrier.is(Role.DORMANT)).orElse(!(isStateful() && isCurrent()));
     }
 
     /** Compares what this member has with what the log says, and submits an entry if they differ. */
     void look() {
-        if (object().isPresent() && isLive() && !leaving) {
-            served = object();
-        } else if (served.isPresent() && !served.equals(object())) {
+        if (served.isPresent() && !served.equals(object())) {
             leave();
         }
         if (asking || !machine.isMember()) {
@@ -123,8 +124,26 @@ final class CarrierRegistration {
             dormant();
         } else if (isLost(carrier.get())) {
             ask(EntryCodec.retire(name, isCurrent()));
+        } else if (!isDescribed()) {
+            ask(EntryCodec.carry(request(true)));
         }
-        machine.arm();
+        armIfNeeded();
+    }
+
+    private void armIfNeeded() {
+        if (!isSettled()) {
+            machine.arm();
+        }
+    }
+
+    /** Whether the log has the properties of the object that serves. */
+    private boolean isDescribed() {
+        Optional<byte[]> known = carrier()
+                .filter(carrier -> carrier.is(Role.LIVE))
+                .map(carrier -> carrier.properties().bytes());
+        return known.isEmpty()
+                || object().isEmpty()
+                || Arrays.equals(known.get(), object().get().properties().bytes());
     }
 
     /** Whether this member no longer has what the log says it has. */
@@ -170,7 +189,15 @@ final class CarrierRegistration {
                 : service().orElseThrow().descriptor();
         long generation = service().map(ReplicatedService::generation).orElse(0L);
         boolean begins = withObject && (!descriptor.stateful() || founds() && initial.isPresent());
-        return new CarryRequest(descriptor, withObject, isStateful() && isCurrent(), begins, generation);
+        ServiceProperties properties = withObject ? object().orElseThrow().properties() : ServiceProperties.NONE;
+        return new CarryRequest(
+                descriptor,
+                withObject,
+                isStateful() && isCurrent(),
+                begins,
+                generation,
+                properties,
+                begins ? initial.orElse(NOTHING) : NOTHING);
     }
 
     /** Asks the object for its initial state. */
@@ -228,6 +255,6 @@ final class CarrierRegistration {
             object.refuse(no.detail());
             object.live().completeExceptionally(new IllegalStateException(no.detail()));
         }));
-        machine.arm();
+        armIfNeeded();
     }
 }

@@ -73,7 +73,8 @@ final class Carriers {
     List<ServiceInfo.Carrier> info() {
         return all.values().stream()
                 .sorted(Comparator.comparing(Carrier::role).thenComparing(Carrier::since))
-                .map(carrier -> new ServiceInfo.Carrier(carrier.member(), carrier.role()))
+                .map(carrier -> new ServiceInfo.Carrier(
+                        carrier.member(), carrier.role(), carrier.properties().values()))
                 .toList();
     }
 }

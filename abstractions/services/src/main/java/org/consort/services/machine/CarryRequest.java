@@ -10,8 +10,17 @@ import java.io.IOException;
  * @param object whether it has an object; otherwise it only keeps the state
  * @param holds whether it has the state of this generation, up to this entry
  * @param founds whether it has an initial state, in case nobody else has one
+ * @param properties those of its object
+ * @param initial the initial state, if it founds the service. It is in the log, so that a member that restarts with its log has it again
  */
-record CarryRequest(ServiceDescriptor descriptor, boolean object, boolean holds, boolean founds, long generation) {
+record CarryRequest(
+        ServiceDescriptor descriptor,
+        boolean object,
+        boolean holds,
+        boolean founds,
+        long generation,
+        ServiceProperties properties,
+        byte[] initial) {
 
     private static final int OBJECT = 1;
     private static final int HOLDS = 2;
@@ -21,12 +30,23 @@ record CarryRequest(ServiceDescriptor descriptor, boolean object, boolean holds,
         descriptor.writeTo(out);
         out.writeByte((object ? OBJECT : 0) | (holds ? HOLDS : 0) | (founds ? FOUNDS : 0));
         out.writeLong(generation);
+        out.writeInt(properties.bytes().length);
+        out.write(properties.bytes());
+        out.write(initial);
     }
 
     static CarryRequest read(RequestReader in) {
         ServiceDescriptor descriptor = ServiceDescriptor.read(in);
         int flags = in.u8();
+        long generation = in.i64();
+        ServiceProperties properties = ServiceProperties.read(in.bytes(in.i32(0, ServiceProperties.MOST_BYTES)));
         return new CarryRequest(
-                descriptor, (flags & OBJECT) != 0, (flags & HOLDS) != 0, (flags & FOUNDS) != 0, in.i64());
+                descriptor,
+                (flags & OBJECT) != 0,
+                (flags & HOLDS) != 0,
+                (flags & FOUNDS) != 0,
+                generation,
+                properties,
+                in.copy(Limits.STATE_BYTES));
     }
 }

@@ -7,6 +7,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.consort.Outcome;
+import org.consort.service.NotExecutedException;
+import org.consort.service.OutcomeUnknownException;
+import org.consort.service.ServiceException;
 
 /** Encodes log entries, and the responses to the member that submitted them. The first byte is the kind. */
 final class EntryCodec {
@@ -16,6 +19,7 @@ final class EntryCodec {
     static final int RETIRE = 3;
     static final int STATE = 4;
     static final int SAID = 5;
+    static final int REMOVE = 6;
 
     static final ByteBuffer ACCEPTED = ByteBuffer.allocate(1).asReadOnlyBuffer();
     static final ByteBuffer WAIT = ByteBuffer.wrap(new byte[] {2}).asReadOnlyBuffer();
@@ -51,6 +55,10 @@ final class EntryCodec {
         });
     }
 
+    static ByteBuffer remove(String service) {
+        return entry(REMOVE, out -> out.writeUTF(service));
+    }
+
     static ByteBuffer said(String service, long generation, ByteBuffer message) {
         byte[] copy = new byte[message.remaining()];
         message.duplicate().get(copy);
@@ -83,6 +91,17 @@ final class EntryCodec {
         return Optional.of(new Refusal(
                 reason,
                 java.nio.charset.StandardCharsets.UTF_8.decode(in.rest()).toString()));
+    }
+
+    /** Why a request was not executed, or may not have been; empty if it was. */
+    static Optional<ServiceException> failure(Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected no) {
+            return Optional.of(new NotExecutedException(no.reason(), no.detail()));
+        } else if (outcome instanceof Outcome.Unknown unknown) {
+            return Optional.of(new OutcomeUnknownException(unknown.detail()));
+        }
+        return refusal(((Outcome.Acknowledged) outcome).result())
+                .map(refused -> new NotExecutedException(refused.reason(), refused.detail()));
     }
 
     static boolean isWait(ByteBuffer answer) {

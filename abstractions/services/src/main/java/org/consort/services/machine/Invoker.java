@@ -5,17 +5,21 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.service.Invocation;
+import org.consort.service.ServiceInterface;
+import org.consort.service.ServiceMethod;
 import org.consort.spi.replication.Call;
 import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
@@ -26,36 +30,42 @@ final class Invoker {
     /** How long a method may take to complete the future that it has returned. */
     private static final long LONGEST_MINUTES = 5;
 
-    /** The services of which a method runs, by its thread. */
-    private static final Map<Thread, String> RUNNING = new ConcurrentHashMap<>();
+    /** In a request, the services that wait for the call follow the signature, each after this separator. */
+    private static final String SEPARATOR = "\n";
 
     private final String service;
     private final Object object;
     private final ValueEncoding encoding;
-    private final Map<String, Method> methods = new HashMap<>();
+    private final Map<String, ServiceMethod> methods = new HashMap<>();
+    private final Map<Thread, RunningCall> byThread;
+    private volatile Optional<RunningCall> running = Optional.empty();
 
-    Invoker(String service, Class<?> type, Object object, ValueEncoding encoding) {
+    Invoker(String service, Class<?> type, Object object, ValueEncoding encoding, Map<Thread, RunningCall> byThread) {
         this.service = service;
         this.object = object;
         this.encoding = encoding;
-        for (Method method : MethodSignatures.of(type)) {
-            method.setAccessible(true);
-            methods.put(MethodSignatures.of(method), method);
+        this.byThread = byThread;
+        for (ServiceMethod method : new ServiceInterface(type).methods()) {
+            method.method().setAccessible(true);
+            methods.put(method.signature(), method);
         }
     }
 
     /**
      * Encodes a request.
      *
+     * @param callers the services that wait for the call
      * @throws IOException if it is too long
      * @throws IllegalArgumentException if an argument can't be encoded
      */
-    static byte[] request(Invocation invocation, ValueEncoding encoding) throws IOException {
+    static byte[] request(Invocation invocation, ValueEncoding encoding, List<String> callers) throws IOException {
         BoundedOutput bytes = new BoundedOutput(Call.REQUEST_BYTES);
-        new DataOutputStream(bytes).writeUTF(MethodSignatures.of(invocation.method()));
-        Type[] types = invocation.method().getGenericParameterTypes();
-        for (int i = 0; i < types.length; i++) {
-            encoding.write(invocation.arguments().get(i), types[i], bytes);
+        String signature = invocation.method().signature();
+        new DataOutputStream(bytes)
+                .writeUTF(callers.isEmpty() ? signature : signature + SEPARATOR + String.join(SEPARATOR, callers));
+        List<Type> types = invocation.method().parameterTypes();
+        for (int i = 0; i < types.size(); i++) {
+            encoding.write(invocation.arguments().get(i), types.get(i), bytes);
         }
         return bytes.toByteArray();
     }
@@ -63,10 +73,16 @@ final class Invoker {
     /** Executes a request. Every error becomes a result. */
     ByteBuffer invoke(ByteBuffer request) {
         byte[] bytes = ServiceOperation.copy(request);
-        @Nullable Method method;
+        @Nullable ServiceMethod method;
         @Nullable Object[] arguments;
+        List<String> chain = new ArrayList<>();
         try {
-            String signature = new DataInputStream(new ByteArrayInputStream(bytes)).readUTF();
+            Collections.addAll(
+                    chain,
+                    new DataInputStream(new ByteArrayInputStream(bytes))
+                            .readUTF()
+                            .split(SEPARATOR, -1));
+            String signature = chain.remove(0);
             method = methods.get(signature);
             if (method == null) {
                 return ResultCodec.refused("the service has no method " + signature);
@@ -75,29 +91,31 @@ final class Invoker {
         } catch (IOException | IllegalArgumentException e) {
             return ResultCodec.refused("the service can't decode the request: " + e.getMessage());
         }
-        return call(method, arguments);
+        chain.add(service);
+        return call(method, arguments, new RunningCall(method, chain));
     }
 
-    private @Nullable Object[] arguments(Method method, byte[] bytes) {
+    private @Nullable Object[] arguments(ServiceMethod method, byte[] bytes) {
         int at = 2 + ((bytes[0] & 0xff) << 8 | bytes[1] & 0xff);
         ByteBuffer in = ByteBuffer.wrap(bytes, at, bytes.length - at);
-        Type[] types = method.getGenericParameterTypes();
-        @Nullable Object[] arguments = new Object[types.length];
-        for (int i = 0; i < types.length; i++) {
-            arguments[i] = encoding.read(in, types[i]);
+        List<Type> types = method.parameterTypes();
+        @Nullable Object[] arguments = new Object[types.size()];
+        for (int i = 0; i < arguments.length; i++) {
+            arguments[i] = encoding.read(in, types.get(i));
         }
         return arguments;
     }
 
-    /** The service of which a method runs on this thread; empty if none does. */
-    static String currentService() {
-        return RUNNING.getOrDefault(Thread.currentThread(), "");
+    /** The call that the object is executing. Any thread. */
+    Optional<RunningCall> running() {
+        return running;
     }
 
-    private ByteBuffer call(Method method, @Nullable Object[] arguments) {
-        @Nullable String outer = RUNNING.put(Thread.currentThread(), service);
+    private ByteBuffer call(ServiceMethod method, @Nullable Object[] arguments, RunningCall call) {
+        @Nullable RunningCall outer = byThread.put(Thread.currentThread(), call);
+        running = Optional.of(call);
         try {
-            Object value = method.invoke(object, arguments);
+            Object value = method.method().invoke(object, arguments);
             // Wait for the result: the next call must not start before this one is complete.
             Object result = value instanceof CompletionStage<?> stage
                     ? stage.toCompletableFuture().get(LONGEST_MINUTES, TimeUnit.MINUTES)
@@ -106,7 +124,7 @@ final class Invoker {
         } catch (InvocationTargetException | ExecutionException e) {
             return ResultCodec.thrown(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
-            return ResultCodec.thrown(new TimeoutException("the future that " + method.getName()
+            return ResultCodec.thrown(new TimeoutException("the future that " + method.signature()
                     + " has returned is not complete after " + LONGEST_MINUTES + " minutes"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -114,10 +132,11 @@ final class Invoker {
         } catch (IllegalAccessException | RuntimeException e) {
             return ResultCodec.thrown(e);
         } finally {
+            running = Optional.empty();
             if (outer == null) {
-                RUNNING.remove(Thread.currentThread());
+                byThread.remove(Thread.currentThread());
             } else {
-                RUNNING.put(Thread.currentThread(), outer);
+                byThread.put(Thread.currentThread(), outer);
             }
         }
     }

@@ -6,7 +6,7 @@ import org.consort.service.Replicated;
 final class Limits {
 
     /** Maximum number of services in a group. */
-    static final int SERVICES = 1 << 10;
+    static final int SERVICES = 1 << 14;
 
     /** Maximum length of any name, in bytes. */
     static final int NAME_BYTES = 1 << 10;
@@ -25,6 +25,12 @@ final class Limits {
 
     /** The same limit in bytes, without the checkpoint. */
     static final int OPERATION_BYTES = 48 << 20;
+
+    /** Maximum number of operations in a saved state. After a restart, a member can have more than {@link #OPERATIONS} from its log. */
+    static final int SAVED_OPERATIONS = 1 << 24;
+
+    /** The same limit in bytes. */
+    static final long SAVED_OPERATION_BYTES = 1L << 30;
 
     /** Number of operations since the last checkpoint after which the next one is taken. */
     static final int CHECKPOINT_OPERATIONS = 1 << 12;

@@ -12,8 +12,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.consort.Group;
 import org.consort.Registration;
 import org.consort.service.ServiceInfo;
+import org.consort.service.ServiceInterface;
 import org.consort.service.ServiceSpec;
 import org.consort.services.encoding.PlainEncoding;
 import org.consort.spi.replication.ReplicationAlgorithm;
@@ -34,6 +36,7 @@ final class LocalRegistry {
     private final Map<String, ReplicationAlgorithm> algorithms;
     private final ValueEncoding plain = new PlainEncoding();
     private final List<Consumer<Map<String, ServiceInfo>>> listeners = new CopyOnWriteArrayList<>();
+    private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
     private final ServiceCounters counters = new ServiceCounters();
 
@@ -95,17 +98,18 @@ final class LocalRegistry {
                     + spec.algorithm() + "' is installed at this node; there are " + algorithms());
         }
         ValueEncoding encoding = spec.encoding().orElse(plain);
-        MethodSignatures.check(spec.type(), encoding);
-        RegisteredObject object = new RegisteredObject(spec, encoding);
-        if (registered.putIfAbsent(spec.name(), object) != null) {
+        new ServiceInterface(spec.type()).check(encoding);
+        RegisteredObject object = new RegisteredObject(spec, encoding, running);
+        RegisteredObject present = registered.merge(spec.name(), object, (old, next) -> old);
+        if (present != object && !present.replace(object)) {
             throw new IllegalStateException(
                     "service '" + spec.name() + "' has an object at this node; close its registration first");
         }
         spec.encoding().ifPresent(own -> encodings.put(own.name(), own));
         tell(spec.name());
         return () -> {
-            if (registered.remove(spec.name(), object)) {
-                object.live().completeExceptionally(new IllegalStateException("its registration was closed"));
+            if (present.latest() == object && registered.remove(spec.name(), present)) {
+                present.live().completeExceptionally(new IllegalStateException("its registration was closed"));
                 tell(spec.name());
             }
         };
@@ -114,20 +118,42 @@ final class LocalRegistry {
     /** See {@link org.consort.service.Services#watch}. */
     Registration watch(Consumer<Map<String, ServiceInfo>> listener) {
         listeners.add(requireNonNull(listener, "listener"));
-        serving().ifPresent(machine -> machine.context().callback(() -> listener.accept(machine.list())));
+        serving()
+                .filter(ServicesStateMachine::hasJoined)
+                .ifPresent(machine -> machine.context().callback(() -> listener.accept(machine.list())));
         return () -> listeners.remove(listener);
     }
 
     /** Notifies the listeners of the present services. Callback thread. */
     void shown(ServicesStateMachine machine) {
-        if (serving().filter(now -> now == machine).isPresent()) {
+        if (!listeners.isEmpty() && serving().filter(now -> now == machine).isPresent()) {
             Map<String, ServiceInfo> list = machine.list();
-            listeners.forEach(listener -> listener.accept(list));
+            // One that fails keeps the others from nothing.
+            listeners.forEach(listener -> machine.context().callback(() -> listener.accept(list)));
         }
     }
 
-    private CompletableFuture<ServiceInfo> toldOf(CompletableFuture<ServiceInfo> live) {
-        return live.isDone() ? live.copy() : live.whenCompleteAsync((info, failure) -> {}, this::complete);
+    private CompletableFuture<ServiceInfo> toldOf(CompletableFuture<ServiceInfo> live, Group group) {
+        if (live.isDone()) {
+            return live.copy();
+        }
+        // The group's futures throw if a callback waits for them. There may be no context yet to create one.
+        CompletableFuture<ServiceInfo> told = group.joined().newIncompleteFuture();
+        var unused = live.whenCompleteAsync(
+                (info, failure) -> {
+                    if (failure == null) {
+                        told.complete(info);
+                    } else {
+                        told.completeExceptionally(failure);
+                    }
+                },
+                this::complete);
+        return told;
+    }
+
+    /** The call that an object of this group is executing on the current thread. */
+    Optional<RunningCall> currentCall() {
+        return Optional.ofNullable(running.get(Thread.currentThread()));
     }
 
     private void complete(Runnable task) {
@@ -153,18 +179,14 @@ final class LocalRegistry {
         return token;
     }
 
-    void register(long token, PendingCall caller) {
-        callers.put(token, caller);
-    }
-
     Optional<PendingCall> takeCaller(long token) {
         return Optional.ofNullable(callers.remove(token));
     }
 
     /** Completes on the callback thread when the registered object serves. */
-    CompletableFuture<ServiceInfo> live(String name) {
+    CompletableFuture<ServiceInfo> live(String name, Group group) {
         return registered(name)
-                .map(object -> toldOf(object.live()))
+                .map(object -> toldOf(object.live(), group))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IllegalArgumentException(
                         "no object of service '" + name + "' is registered at this node")));
     }

@@ -152,6 +152,7 @@ final class ObjectExecutor {
     private void post(Step step) {
         skippable = Optional.empty();
         registered.executor().post(() -> guard(step), context::work);
+        service.busy(registered);
     }
 
     private void guard(Step step) {

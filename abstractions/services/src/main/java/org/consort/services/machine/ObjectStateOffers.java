@@ -1,8 +1,8 @@
 package org.consort.services.machine;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -11,9 +11,12 @@ import org.consort.spi.abstraction.Context;
 /** The states that this member sends to others, chunk by chunk: each one is submitted when the last is ordered. Group's thread. */
 final class ObjectStateOffers {
 
+    /** A member fetches one state of a service at a time. */
+    private record Fetch(MemberId to, String service) {}
+
     private final Context context;
     private final Runnable later;
-    private final Map<MemberId, ObjectStateOffer> all = new TreeMap<>();
+    private final Map<Fetch, ObjectStateOffer> all = new LinkedHashMap<>();
 
     /**
      * Creates an empty collection.
@@ -25,12 +28,8 @@ final class ObjectStateOffers {
         this.later = later;
     }
 
-    boolean isEmpty() {
-        return all.isEmpty();
-    }
-
     void begin(ObjectStateOffer offer) {
-        all.put(offer.to(), offer);
+        all.put(fetch(offer), offer);
         send(offer, offer.next());
     }
 
@@ -41,11 +40,15 @@ final class ObjectStateOffers {
 
     /** Removes the states for members that are not in the group any more. */
     void retain(List<MemberId> present) {
-        all.keySet().retainAll(present);
+        all.keySet().removeIf(fetch -> !present.contains(fetch.to()));
     }
 
     void clear() {
         all.clear();
+    }
+
+    private static Fetch fetch(ObjectStateOffer offer) {
+        return new Fetch(offer.to(), offer.service());
     }
 
     private void send(ObjectStateOffer offer, ObjectStateChunk chunk) {
@@ -54,14 +57,14 @@ final class ObjectStateOffers {
     }
 
     private void sent(ObjectStateOffer offer, ObjectStateChunk chunk, Outcome outcome) {
-        if (all.get(offer.to()) != offer) {
+        if (all.get(fetch(offer)) != offer) {
             return;
         }
         if (!(outcome instanceof Outcome.Acknowledged)) {
             offer.keep(chunk);
             later.run();
         } else if (offer.isOver()) {
-            all.remove(offer.to());
+            all.remove(fetch(offer));
         } else {
             send(offer, offer.next());
         }

@@ -1,5 +1,7 @@
 package org.consort.services.machine;
 
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
@@ -8,17 +10,23 @@ import org.consort.spi.replication.ValueEncoding;
 /** An object that a user has registered. It is kept when the member rejoins and its state machine is replaced. Thread-safe. */
 final class RegisteredObject {
 
+    private static final int AWAITING_CALLS = 1 << 10;
+
     private final ServiceSpec<?> spec;
     private final ValueEncoding encoding;
     private final Invoker invoker;
     private final SequentialExecutor executor = new SequentialExecutor();
+    private final SequentialExecutor calls = new SequentialExecutor();
     private final CompletableFuture<ServiceInfo> live = new CompletableFuture<>();
+    private final ServiceProperties properties;
+    private volatile Optional<RegisteredObject> replacement = Optional.empty();
     private volatile String why = "";
 
-    RegisteredObject(ServiceSpec<?> spec, ValueEncoding encoding) {
+    RegisteredObject(ServiceSpec<?> spec, ValueEncoding encoding, Map<Thread, RunningCall> running) {
         this.spec = spec;
         this.encoding = encoding;
-        this.invoker = new Invoker(spec.name(), spec.type(), spec.object(), encoding);
+        this.properties = ServiceProperties.of(spec.properties());
+        this.invoker = new Invoker(spec.name(), spec.type(), spec.object(), encoding, running);
     }
 
     String name() {
@@ -27,6 +35,22 @@ final class RegisteredObject {
 
     Object object() {
         return spec.object();
+    }
+
+    ServiceProperties properties() {
+        return latest().properties;
+    }
+
+    /** The last registration of this object: this one, or one with other properties. */
+    RegisteredObject latest() {
+        return replacement.orElse(this);
+    }
+
+    /** Takes over the properties of another registration. Returns false if that differs in anything else. */
+    boolean replace(RegisteredObject next) {
+        boolean same = next.object() == object() && next.descriptor().equals(descriptor());
+        replacement = same ? Optional.of(next) : replacement;
+        return same;
     }
 
     Invoker invoker() {
@@ -42,9 +66,33 @@ final class RegisteredObject {
         return live;
     }
 
+    /** Whether calls wait for the object. Later ones must not overtake them. */
+    boolean isAwaited() {
+        return calls.size() > 0;
+    }
+
+    /**
+     * Submits a call when the object serves, or when it is certain that it won't.
+     *
+     * @param stopped completes when this member no longer takes part in the group
+     * @return false if too many calls wait
+     */
+    boolean whenLive(Runnable call, CompletableFuture<?> stopped) {
+        if (calls.size() >= AWAITING_CALLS) {
+            return false;
+        }
+        calls.post(call, next -> CompletableFuture.anyOf(live, stopped).whenComplete((info, failure) -> next.run()));
+        return true;
+    }
+
     /** Why the object can't serve; empty if it can. */
     String why() {
         return why;
+    }
+
+    /** Why the object can't serve, or which call stalls it; empty if all is well. */
+    String status() {
+        return why.isEmpty() ? invoker.running().map(RunningCall::why).orElse("") : why;
     }
 
     /** The object has failed, or the group has refused it. It must be registered again. */

@@ -112,30 +112,36 @@ final class ReplicatedService implements Site {
     /**
      * Handles a member's request to carry the service.
      *
-     * @param local present at the requesting member only: the initial state, in case it founds the service
      * @return the response to that member
      */
-    ByteBuffer carry(MemberId member, CarryRequest request, long index, Optional<byte[]> local) {
+    ByteBuffer carry(MemberId member, CarryRequest request, long index) {
+        boolean here = machine.isHere(member);
         Optional<String> clash =
                 carriers.isEmpty() && !request.holds() ? Optional.empty() : descriptor.clash(request.descriptor());
         if (clash.isPresent()) {
             return EntryCodec.refused(Outcome.Reason.REFUSED, clash.get());
         }
+        Optional<Carrier> serving = carrier(member).filter(carrier -> carrier.is(Role.LIVE) && request.object());
         boolean holds = request.holds() && request.generation() == generation;
-        if (holds || request.object() && !descriptor.stateful() && !carriers.isEmpty()) {
-            carriers.put(Carrier.of(member, request.object() ? Role.LIVE : Role.DORMANT, index));
-            if (!descriptor.stateful() && local.isPresent()) {
+        if (serving.isPresent()) {
+            carriers.put(Carrier.live(member, serving.get().since(), request.properties()));
+        } else if (holds || request.object() && !descriptor.stateful() && !carriers.isEmpty()) {
+            carriers.put(
+                    request.object()
+                            ? Carrier.live(member, index, request.properties())
+                            : Carrier.dormant(member, index));
+            if (!descriptor.stateful() && here) {
                 serviceState.begin(new byte[0], List.of());
             }
         } else if (request.object() && carriers.donor(member).isPresent()) {
-            carriers.put(Carrier.fetching(member, carriers.donor(member).get(), index));
+            carriers.put(Carrier.fetching(member, carriers.donor(member).get(), index, request.properties()));
             // If the donor has lost the state meanwhile, it retires, and the member asks again.
             if (carriers.donor(member).get().equals(self()) && serviceState.isCurrent()) {
                 machine.offers().begin(new ObjectStateOffer(descriptor.name(), index, member, serviceState));
             }
-            fetch = local.isPresent() ? Optional.of(new ObjectStateFetch()) : fetch;
+            fetch = here ? Optional.of(new ObjectStateFetch()) : fetch;
         } else if (request.object() && request.founds() && carriers.isEmpty()) {
-            found(member, request, index, local);
+            found(member, request, index);
         } else {
             return EntryCodec.WAIT;
         }
@@ -143,7 +149,7 @@ final class ReplicatedService implements Site {
         return EntryCodec.ACCEPTED;
     }
 
-    private void found(MemberId member, CarryRequest request, long index, Optional<byte[]> local) {
+    private void found(MemberId member, CarryRequest request, long index) {
         machine.lostAll(descriptor.name(), "all members that knew the result of the call are gone");
         descriptor = request.descriptor();
         generation = index;
@@ -152,8 +158,10 @@ final class ReplicatedService implements Site {
         serviceState = new ServiceState(descriptor.stateful());
         told = List.of();
         attempting = Optional.empty();
-        carriers.put(Carrier.of(member, Role.LIVE, index));
-        local.ifPresent(state -> serviceState.begin(state, List.of()));
+        carriers.put(Carrier.live(member, index, request.properties()));
+        if (machine.isHere(member)) {
+            serviceState.begin(request.initial(), List.of());
+        }
         machine.counters().founded.increment();
     }
 
@@ -161,7 +169,7 @@ final class ReplicatedService implements Site {
     void retire(MemberId member, boolean keeps, long index) {
         boolean holds = carrier(member).filter(c -> !c.is(Role.FETCHING)).isPresent();
         if (keeps && holds && descriptor.stateful()) {
-            carriers.put(Carrier.of(member, Role.DORMANT, index));
+            carriers.put(Carrier.dormant(member, index));
         } else {
             carriers.remove(member);
         }
@@ -176,12 +184,12 @@ final class ReplicatedService implements Site {
             return;
         }
         MemberId member = found.get().member();
-        boolean here = member.equals(self());
+        boolean here = machine.isHere(member);
         if (here) {
             fetch.ifPresent(half -> half.add(chunk.bytes()));
         }
         if (chunk.last()) {
-            carriers.put(Carrier.of(member, Role.LIVE, index));
+            carriers.put(Carrier.live(member, index, found.get().properties()));
             if (here) {
                 // If the state is not complete, this member retires: its registration notices that the state is not
                 // current.
@@ -225,7 +233,7 @@ final class ReplicatedService implements Site {
         if (!serves) {
             serviceState.detach();
         }
-        if (carrier(self()).isEmpty()) {
+        if (carriers.all().stream().noneMatch(carrier -> machine.isHere(carrier.member()))) {
             fetch = Optional.empty();
         }
         attach();
@@ -248,6 +256,7 @@ final class ReplicatedService implements Site {
                 && !machine.registration(descriptor.name()).isLeaving()) {
             machine.registered(descriptor.name()).ifPresent(object -> {
                 serviceState.attach(new ObjectExecutor(object, machine.context(), this));
+                machine.registration(descriptor.name()).attached(object);
                 show();
                 object.live().complete(info());
             });
@@ -255,6 +264,10 @@ final class ReplicatedService implements Site {
     }
 
     // Events of the object
+
+    void busy(RegisteredObject object) {
+        machine.watch(object);
+    }
 
     void executed(Call call, ByteBuffer result) {
         serviceState.executed(call.index());
@@ -323,7 +336,7 @@ final class ReplicatedService implements Site {
 
     private void append(ServiceOperation operation, boolean own) {
         fetch.ifPresent(half -> half.append(operation));
-        serviceState.append(operation, own);
+        serviceState.append(operation, own, machine.isMember());
     }
 
     @Override
@@ -392,7 +405,8 @@ final class ReplicatedService implements Site {
     /** The service as users see it. Any thread. */
     ServiceInfo info() {
         ServiceInfo last = shown;
-        String why = machine.registered(last.name()).map(RegisteredObject::why).orElse("");
+        String why =
+                machine.registered(last.name()).map(RegisteredObject::status).orElse("");
         return new ServiceInfo(
                 last.name(),
                 last.algorithm(),

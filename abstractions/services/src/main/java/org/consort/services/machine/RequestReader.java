@@ -43,10 +43,15 @@ final class RequestReader {
         if (length > Limits.NAME_BYTES) {
             throw new MalformedException("a name of " + length + " bytes");
         }
+        return new String(bytes(length), StandardCharsets.UTF_8);
+    }
+
+    /** A copy of the next bytes. */
+    byte[] bytes(int length) {
         need(length);
         byte[] copy = new byte[length];
         bytes.get(copy);
-        return new String(copy, StandardCharsets.UTF_8);
+        return copy;
     }
 
     List<String> texts(int most) {

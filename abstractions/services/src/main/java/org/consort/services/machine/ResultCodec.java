@@ -3,7 +3,7 @@ package org.consort.services.machine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Method;
+import java.lang.reflect.Constructor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +11,7 @@ import org.consort.Outcome;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceFailure;
+import org.consort.service.ServiceMethod;
 import org.consort.spi.replication.Call;
 import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +32,12 @@ final class ResultCodec {
 
     private ResultCodec() {}
 
-    static ByteBuffer value(Method method, @Nullable Object value, ValueEncoding encoding) {
+    static ByteBuffer value(ServiceMethod method, @Nullable Object value, ValueEncoding encoding) {
         try {
-            return bytes(VALUE, out -> encoding.write(value, MethodSignatures.result(method), out));
+            return bytes(VALUE, out -> encoding.write(value, method.resultType(), out));
         } catch (IOException | RuntimeException e) {
             return thrown(new IllegalStateException(
-                    "the result of " + MethodSignatures.of(method) + " can't be sent: " + e.getMessage()));
+                    "the result of " + method.signature() + " can't be sent: " + e.getMessage()));
         }
     }
 
@@ -83,12 +84,12 @@ final class ResultCodec {
      *
      * @throws Throwable the exception that the service threw, if the method declares it, or else {@link ServiceFailure}
      */
-    static @Nullable Object read(ByteBuffer result, Method method, ValueEncoding encoding) throws Throwable {
+    static @Nullable Object read(ByteBuffer result, ServiceMethod method, ValueEncoding encoding) throws Throwable {
         byte[] bytes = ServiceOperation.copy(result);
         DataInputStream in = new DataInputStream(new java.io.ByteArrayInputStream(bytes));
         switch (in.readUnsignedByte()) {
             case VALUE -> {
-                return encoding.read(ByteBuffer.wrap(bytes, 1, bytes.length - 1), MethodSignatures.result(method));
+                return encoding.read(ByteBuffer.wrap(bytes, 1, bytes.length - 1), method.resultType());
             }
             case REFUSED -> throw new NotExecutedException(Outcome.Reason.REFUSED, in.readUTF());
             case THROWN -> {
@@ -102,12 +103,14 @@ final class ResultCodec {
         }
     }
 
-    private static Throwable declared(Method method, List<String> names, String message) {
+    private static Throwable declared(ServiceMethod method, List<String> names, String message) {
         for (String name : names) {
-            for (Class<?> type : method.getExceptionTypes()) {
+            for (Class<?> type : method.exceptionTypes()) {
                 if (type.getName().equals(name)) {
                     try {
-                        return (Throwable) type.getConstructor(String.class).newInstance(message);
+                        Constructor<?> constructor = type.getDeclaredConstructor(String.class);
+                        constructor.trySetAccessible();
+                        return (Throwable) constructor.newInstance(message);
                     } catch (ReflectiveOperationException e) {
                         return new ServiceFailure(names.get(0), message);
                     }

@@ -68,10 +68,10 @@ record SavedServices(List<ReplicatedService> services) {
     static List<ServiceOperation> operations(DataInputStream in) throws IOException {
         List<ServiceOperation> operations = new ArrayList<>();
         long bytes = 0;
-        for (int left = count(in, Limits.OPERATIONS); left > 0; left--) {
+        for (int left = count(in, Limits.SAVED_OPERATIONS); left > 0; left--) {
             ServiceOperation operation = ServiceOperation.read(in);
             bytes += operation.size();
-            if (bytes > Limits.OPERATION_BYTES + (1 << 24)) {
+            if (bytes > Limits.SAVED_OPERATION_BYTES) {
                 throw new IOException("more operations than are allowed");
             }
             operations.add(operation);

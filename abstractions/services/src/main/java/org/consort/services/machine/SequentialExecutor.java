@@ -27,8 +27,15 @@ final class SequentialExecutor {
         }
     }
 
+    /** Number of tasks that have not finished. */
+    int size() {
+        return waiting.get();
+    }
+
     private void run(Consumer<Runnable> workers) {
         for (int i = 0; i < TURN; i++) {
+            // The task before may have left its thread interrupted.
+            Thread.interrupted();
             tasks.remove().run();
             if (waiting.decrementAndGet() == 0) {
                 return;

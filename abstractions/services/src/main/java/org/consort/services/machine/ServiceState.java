@@ -23,6 +23,10 @@ final class ServiceState {
     private Optional<ObjectExecutor> executor = Optional.empty();
     private boolean capturing;
     private int unfinished;
+    /** How many of the operations, and of their bytes, are from the log after a restart, and do not count until the next checkpoint. */
+    private int recovered;
+
+    private long recoveredBytes;
 
     ServiceState(boolean stateful) {
         this.stateful = stateful;
@@ -65,6 +69,8 @@ final class ServiceState {
         checkpoint = NOTHING;
         operations.clear();
         operationBytes = 0;
+        recovered = 0;
+        recoveredBytes = 0;
     }
 
     void attach(ObjectExecutor next) {
@@ -76,6 +82,7 @@ final class ServiceState {
             unfinished += operation.call() ? 1 : 0;
             next.perform(operation);
         }
+        compact();
     }
 
     void detach() {
@@ -86,15 +93,16 @@ final class ServiceState {
     }
 
     void append(ServiceOperation operation) {
-        append(operation, false);
+        append(operation, false, false);
     }
 
     /**
      * Adds an operation from the log.
      *
      * @param own true if this member's object has applied it already
+     * @param isBounded whether it counts for the limits. While a node applies its log after a restart, no object can take a checkpoint
      */
-    void append(ServiceOperation operation, boolean own) {
+    void append(ServiceOperation operation, boolean own, boolean isBounded) {
         if (!current) {
             return;
         }
@@ -102,6 +110,8 @@ final class ServiceState {
             checkpoint = operation.bytes();
             operations.clear();
             operationBytes = 0;
+            recovered = 0;
+            recoveredBytes = 0;
         } else {
             operations.add(operation);
             operationBytes += operation.size();
@@ -110,7 +120,12 @@ final class ServiceState {
             unfinished += operation.call() && executor.isPresent() ? 1 : 0;
             executor.ifPresent(present -> present.perform(operation));
         }
-        if (operations.size() > Limits.OPERATIONS || operationBytes > Limits.OPERATION_BYTES) {
+        if (!isBounded) {
+            recovered = operations.size();
+            recoveredBytes = operationBytes;
+        }
+        if (operations.size() - recovered > Limits.OPERATIONS
+                || operationBytes - recoveredBytes > Limits.OPERATION_BYTES) {
             drop();
         } else {
             compact();
@@ -145,6 +160,8 @@ final class ServiceState {
     }
 
     private void forget(long through) {
+        recovered = 0;
+        recoveredBytes = 0;
         while (!operations.isEmpty() && operations.getFirst().index() <= through) {
             operationBytes -= operations.removeFirst().size();
         }

@@ -3,6 +3,7 @@ package org.consort.services.machine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -12,13 +13,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.GroupListener;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.service.Invocation;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceInfo;
+import org.consort.service.ServiceInterface;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
 import org.consort.spi.replication.ReplicationAlgorithm;
@@ -56,16 +60,64 @@ final class ServicesApi implements Services {
 
     @Override
     public CompletableFuture<ServiceInfo> live(String name) {
-        return registry.live(name);
+        CompletableFuture<ServiceInfo> live = registry.live(name, group);
+        if (!live.isDone()) {
+            Registration listening = group.listen(new GroupListener() {
+                @Override
+                public boolean hearsMessages() {
+                    return false;
+                }
+
+                @Override
+                public void onState(Group.State state, String why) {
+                    failIfLeft(live);
+                }
+            });
+            var unused = live.whenComplete((info, failure) -> listening.close());
+            failIfLeft(live);
+        }
+        return live;
+    }
+
+    private void failIfLeft(CompletableFuture<ServiceInfo> live) {
+        if (group.state() == Group.State.LEFT) {
+            live.completeExceptionally(
+                    new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this node has left the group"));
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(String name) {
+        Optional<ServicesStateMachine> at = registry.serving();
+        if (at.isEmpty()) {
+            return CompletableFuture.failedFuture(notYet());
+        }
+        CompletableFuture<Void> removed = at.get().context().future();
+        var unused = at.get()
+                .context()
+                .submit(EntryCodec.remove(checkName(name)), Delivery.ATOMIC)
+                .thenAccept(outcome -> EntryCodec.failure(outcome)
+                        .ifPresentOrElse(removed::completeExceptionally, () -> removed.complete(null)));
+        return removed;
+    }
+
+    private NotExecutedException notYet() {
+        return new NotExecutedException(
+                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.why());
     }
 
     @Override
     public void check(Class<?> type, String name) {
+        checkName(name);
+        new ServiceInterface(type).check(encodingOf(name).orElse(registry.plain()));
+    }
+
+    private static String checkName(String name) {
         if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
             throw new IllegalArgumentException(
                     "'" + name + "' is no name of a service: use 1 to 64 characters of [A-Za-z0-9._-]");
         }
-        MethodSignatures.check(type, encodingOf(name).orElse(registry.plain()));
+        return name;
     }
 
     private Optional<ValueEncoding> encodingOf(String service) {
@@ -115,16 +167,17 @@ final class ServicesApi implements Services {
 
     private CompletableFuture<ByteBuffer> call(
             Invocation invocation, Optional<ValueEncoding> encoding, boolean blocks) {
-        if (invocation.service().equals(Invoker.currentService())) {
-            return failed(
-                    Outcome.Reason.REFUSED,
-                    "service '" + invocation.service()
-                            + "' is called by one of its own methods. It executes one call after the other, so that would never end: call the"
-                            + " object's method directly");
+        Optional<RunningCall> outer = registry.currentCall();
+        List<String> chain = outer.map(RunningCall::chain).orElse(List.of());
+        boolean waits = blocks || outer.filter(RunningCall::isAsynchronous).isPresent();
+        int inChain = chain.lastIndexOf(invocation.service());
+        if (inChain >= 0 && (waits || inChain == chain.size() - 1)) {
+            return refuseCycle(chain, invocation.service());
         }
         Optional<ServicesStateMachine> at = registry.serving();
         if (at.isEmpty()) {
-            return failed(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.why());
+            registry.counters().refused.increment();
+            return CompletableFuture.failedFuture(notYet());
         } else if (encoding.isEmpty()) {
             return failed(
                     Outcome.Reason.REFUSED,
@@ -133,7 +186,7 @@ final class ServicesApi implements Services {
         }
         byte[] request;
         try {
-            request = Invoker.request(invocation, encoding.get());
+            request = Invoker.request(invocation, encoding.get(), waits ? chain : List.of());
         } catch (IOException e) {
             return failed(Outcome.Reason.TOO_LARGE, invocation + ": its arguments have " + e.getMessage());
         } catch (IllegalArgumentException e) {
@@ -142,9 +195,28 @@ final class ServicesApi implements Services {
         registry.counters().calls.increment();
         CompletableFuture<ByteBuffer> answer =
                 blocks ? new CompletableFuture<>() : at.get().context().future();
-        PendingCall caller = new PendingCall(invocation.service(), answer, 1, blocks);
+        PendingCall caller = new PendingCall(invocation.service(), answer, blocks);
+        if (!blocks) {
+            outer.or(() -> suspectedCaller(invocation.service())).ifPresent(call -> call.mayWaitFor(caller));
+        }
         at.get().submit(caller, encoding.get().name(), request);
         return caller.result();
+    }
+
+    /** A method that returns a future may continue on any thread, and call its own service from there. */
+    private Optional<RunningCall> suspectedCaller(String service) {
+        return registry.registered(service)
+                .flatMap(object -> object.invoker().running())
+                .filter(RunningCall::isAsynchronous);
+    }
+
+    private CompletableFuture<ByteBuffer> refuseCycle(List<String> chain, String service) {
+        return failed(
+                Outcome.Reason.REFUSED,
+                "service '" + service + "' is called by one of its own methods (" + String.join(" -> ", chain) + " -> "
+                        + service
+                        + "). It executes one call after the other, so that would never end: call the object's method"
+                        + " directly, or pass what the other service needs as an argument");
     }
 
     private CompletableFuture<ByteBuffer> failed(Outcome.Reason reason, String detail) {

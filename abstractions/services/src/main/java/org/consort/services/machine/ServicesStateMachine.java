@@ -4,12 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Delivery;
 import org.consort.Member;
@@ -40,8 +44,10 @@ final class ServicesStateMachine implements Abstraction {
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long SAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LOOK = 1;
     private static final long SAY = 2;
+    private static final long WATCH = 3;
 
     /** A message of a service's algorithm that was not ordered. */
     private record Unsaid(ReplicatedService service, long generation, ByteBuffer message) {}
@@ -53,10 +59,14 @@ final class ServicesStateMachine implements Abstraction {
     private final Map<String, ReplicatedService> services = new ConcurrentSkipListMap<>();
     private final Map<String, CarrierRegistration> registrations = new TreeMap<>();
     private final Map<Long, PendingCall> awaiting = new TreeMap<>();
+    private final Set<RegisteredObject> busy = new LinkedHashSet<>();
     private final ObjectStateOffers offers;
     private List<Unsaid> unsaid = new ArrayList<>();
     private List<MemberId> present = List.of();
     private long index;
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+    private final AtomicBoolean showing = new AtomicBoolean();
+    private volatile boolean joined;
     private boolean serves;
     private boolean armed;
 
@@ -87,6 +97,14 @@ final class ServicesStateMachine implements Abstraction {
 
     boolean isMember() {
         return serves && present.contains(self);
+    }
+
+    /**
+     * Whether an event of the log concerns the state that this node keeps: that of this member or, while the node applies its log after a restart, that of its
+     * previous incarnation.
+     */
+    boolean isHere(MemberId member) {
+        return member.equals(self) || !isMember() && member.name().equals(self.name());
     }
 
     /** Index of the last log event. */
@@ -134,6 +152,7 @@ final class ServicesStateMachine implements Abstraction {
                     service.ifPresent(s -> s.retire(entry.sender(), keeps, index));
                     yield EntryCodec.ACCEPTED;
                 }
+                case EntryCodec.REMOVE -> remove(in.text());
                 case EntryCodec.STATE -> {
                     ObjectStateChunk chunk = ObjectStateChunk.read(in);
                     service(chunk.service()).ifPresent(service -> service.chunk(entry.sender(), chunk, index));
@@ -154,19 +173,31 @@ final class ServicesStateMachine implements Abstraction {
         }
     }
 
+    private ByteBuffer remove(String name) {
+        ReplicatedService service = services.get(name);
+        if (service != null) {
+            List<MemberId> users = service.carriers().all().stream()
+                    .filter(carrier -> !carrier.is(Role.DORMANT))
+                    .map(Carrier::member)
+                    .toList();
+            if (!users.isEmpty()) {
+                return EntryCodec.refused(
+                        Outcome.Reason.REFUSED,
+                        "service '" + name + "' has objects at " + users + ": close their registrations first");
+            }
+            service.state().drop();
+            services.remove(name);
+            registration(name).changed();
+            shown();
+        }
+        return EntryCodec.ACCEPTED;
+    }
+
     private ByteBuffer call(Entry entry, RequestReader in) {
         long token = in.i64();
         String service = in.text();
         String encoding = in.text();
         ReplicatedService replicatedService = services.get(service);
-        if (replicatedService == null && entry.isLocal() && isComing(service)) {
-            Optional<PendingCall> caller = registry.takeCaller(token);
-            if (caller.filter(PendingCall::mayTryAgain).isPresent()) {
-                submit(caller.get().again(), encoding, in.copy(Call.REQUEST_BYTES));
-                return NOTHING;
-            }
-            caller.ifPresent(waiting -> registry.register(token, waiting));
-        }
         if (replicatedService == null) {
             return refused(
                     entry,
@@ -186,15 +217,29 @@ final class ServicesStateMachine implements Abstraction {
         return EntryCodec.ACCEPTED;
     }
 
-    /** Whether an object of this service was registered here, and its first entry comes soon. */
-    private boolean isComing(String service) {
-        return registry.registered(service)
-                .filter(object -> !object.live().isDone())
-                .isPresent();
+    /** Submits a call. If no object serves, but one of this node is about to, the call waits for that. Any thread. */
+    void submit(PendingCall caller, String encoding, byte[] request) {
+        Optional<RegisteredObject> awaited = registered(caller.service())
+                .filter(object -> object.isAwaited() || !object.live().isDone() && !isServedElsewhere(object.name()));
+        if (awaited.isEmpty()) {
+            order(caller, encoding, request);
+        } else if (!awaited.get().whenLive(() -> order(caller, encoding, request), stopped)) {
+            tell(
+                    caller,
+                    new NotExecutedException(
+                            Outcome.Reason.BUSY,
+                            "too many calls wait until service '" + caller.service() + "' is ready; try again later"));
+        }
     }
 
-    /** Submits a call. Any thread. */
-    void submit(PendingCall caller, String encoding, byte[] request) {
+    private boolean isServedElsewhere(String name) {
+        return service(name).stream()
+                .flatMap(service -> service.info().carriers().stream())
+                .anyMatch(carrier ->
+                        carrier.role() == Role.LIVE && !carrier.member().equals(self));
+    }
+
+    private void order(PendingCall caller, String encoding, byte[] request) {
         long token = registry.register(caller);
         var unused = context.submit(EntryCodec.call(token, caller.service(), encoding, request), Delivery.ATOMIC)
                 // If the call is in the log, the state machine has taken over the pending call.
@@ -226,7 +271,10 @@ final class ServicesStateMachine implements Abstraction {
             if (!request.object() || !request.founds()) {
                 return EntryCodec.WAIT;
             } else if (services.size() >= Limits.SERVICES) {
-                return EntryCodec.refused(Outcome.Reason.REFUSED, "there are " + Limits.SERVICES + " services already");
+                return EntryCodec.refused(
+                        Outcome.Reason.REFUSED,
+                        "the group has " + Limits.SERVICES
+                                + " services, which is the maximum: use another group for more");
             }
         }
         if (registry.algorithm(request.descriptor().algorithm()).isEmpty()) {
@@ -238,9 +286,7 @@ final class ServicesStateMachine implements Abstraction {
                     this, request.descriptor(), algorithm(request.descriptor().algorithm()));
             services.put(name, service);
         }
-        Optional<byte[]> local =
-                entry.isLocal() ? Optional.of(registration(name).initial()) : Optional.empty();
-        return service.carry(entry.sender(), request, index, local);
+        return service.carry(entry.sender(), request, index);
     }
 
     private String lacks(ServiceDescriptor descriptor) {
@@ -256,6 +302,7 @@ final class ServicesStateMachine implements Abstraction {
     @Override
     public void viewChanged(View view) {
         enter();
+        boolean joins = !isMember();
         index = view.index();
         present = view.members().stream().map(Member::id).toList();
         services.values().forEach(service -> service.viewChanged(index));
@@ -263,11 +310,22 @@ final class ServicesStateMachine implements Abstraction {
         if (isMember()) {
             registry.names().forEach(name -> registration(name).look());
         }
+        if (joins && isMember()) {
+            // After this event, the member's submissions are accepted.
+            context.execute(() -> {
+                joined = true;
+                shown();
+            });
+        }
     }
 
     @Override
     public void alarm(long token) {
         enter();
+        if (token == WATCH) {
+            checkRunningCalls();
+            return;
+        }
         if (token == SAY) {
             List<Unsaid> again = unsaid;
             unsaid = new ArrayList<>();
@@ -277,14 +335,35 @@ final class ServicesStateMachine implements Abstraction {
         armed = false;
         List.copyOf(registrations.values()).forEach(CarrierRegistration::tick);
         offers.goOn();
-        arm();
     }
 
-    /** Schedules the next check in half a second, if anything is pending. */
+    /** Checks an object for a stalled call once a second, until it has nothing to do. */
+    void watch(RegisteredObject object) {
+        if (busy.add(object) && busy.size() == 1) {
+            context.callAfter(WATCH_NANOS, WATCH);
+        }
+    }
+
+    private void checkRunningCalls() {
+        busy.removeIf(object -> object.executor().size() == 0);
+        for (RegisteredObject object : busy) {
+            object.invoker().running().ifPresent(call -> call.tick(caller -> timeOut(caller, call)));
+        }
+        if (!busy.isEmpty()) {
+            context.callAfter(WATCH_NANOS, WATCH);
+        }
+    }
+
+    private void timeOut(PendingCall caller, RunningCall stalled) {
+        tell(
+                caller,
+                new OutcomeUnknownException(
+                        "service '" + caller.service() + "' did not answer in time; " + stalled.why()));
+    }
+
+    /** Something is pending: schedules the next check in half a second. */
     void arm() {
-        boolean needed = !offers.isEmpty()
-                || registrations.values().stream().anyMatch(registration -> !registration.isSettled());
-        if (needed && !armed && isMember()) {
+        if (!armed && isMember()) {
             armed = true;
             context.callAfter(AGAIN_NANOS, LOOK);
         }
@@ -298,7 +377,6 @@ final class ServicesStateMachine implements Abstraction {
     void changed(String name) {
         if (serves) {
             registration(name).changed();
-            arm();
         }
     }
 
@@ -373,9 +451,19 @@ final class ServicesStateMachine implements Abstraction {
         }
     }
 
-    /** The services or their carriers have changed. */
+    /** Whether this member is in the group, so that its calls are accepted. Listeners hear nothing before. Any thread. */
+    boolean hasJoined() {
+        return joined;
+    }
+
+    /** The services or their carriers have changed. Listeners get the last of the changes that were made before they were called. */
     void shown() {
-        context.callback(() -> registry.shown(this));
+        if (joined && !showing.getAndSet(true)) {
+            context.callback(() -> {
+                showing.set(false);
+                registry.shown(this);
+            });
+        }
     }
 
     @Override
@@ -385,6 +473,11 @@ final class ServicesStateMachine implements Abstraction {
 
     @Override
     public void stop() {
+        release();
+        stopped.complete(true);
+    }
+
+    private void release() {
         for (long call : List.copyOf(awaiting.keySet())) {
             lost(call, "this member stopped before the result of the call was known");
         }
@@ -414,7 +507,7 @@ final class ServicesStateMachine implements Abstraction {
     private void enter() {
         Optional<SavedServices> saved = restored.getAndSet(Optional.empty());
         if (saved.isPresent()) {
-            stop();
+            release();
             services.clear();
             registrations.clear();
             offers.clear();

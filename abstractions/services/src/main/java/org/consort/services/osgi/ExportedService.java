@@ -2,8 +2,10 @@ package org.consort.services.osgi;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consort.Registration;
@@ -12,6 +14,8 @@ import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
 
 /**
  * An OSGi service that is to be replicated, as its properties describe it.
@@ -22,13 +26,28 @@ import org.osgi.framework.Constants;
 record ExportedService(
         Class<?> type, Object object, String group, String name, String algorithm, Map<String, Boolean> flags) {
 
-    static final String INTERFACES = "service.exported.interfaces";
-    static final String CONFIGS = "service.exported.configs";
+    private static final String EXPORTED = "service.exported.";
+    static final String INTERFACES = EXPORTED + "interfaces";
+    static final String CONFIGS = EXPORTED + "configs";
     static final String CONFIG = "consort.";
     static final String GROUP = "consort.group";
     static final String NAME = "consort.service";
     static final String STATELESS = "consort.service.stateless";
     static final String RESULTS = "consort.service.results";
+
+    /** The properties that the framework sets for each service. */
+    private static final Set<String> OF_FRAMEWORK =
+            Set.of(Constants.OBJECTCLASS, Constants.SERVICE_ID, Constants.SERVICE_BUNDLEID, Constants.SERVICE_SCOPE);
+
+    /** The service's own properties, which its proxies have, too. Those that begin with a full stop are private. */
+    static Map<String, Object> properties(ServiceReference<?> reference) {
+        Map<String, Object> own = new HashMap<>(FrameworkUtil.asMap(reference.getProperties()));
+        own.keySet()
+                .removeIf(key -> key.startsWith(".")
+                        || key.regionMatches(true, 0, EXPORTED, 0, EXPORTED.length())
+                        || OF_FRAMEWORK.contains(key));
+        return own;
+    }
 
     /**
      * Reads the properties of a service.
@@ -44,6 +63,12 @@ record ExportedService(
         Object group = properties.apply(GROUP);
         if (group == null) {
             throw wrong(object, GROUP + " is missing: it names the group whose members carry the service");
+        }
+        List<String> intents = Stream.of("intents", "intents.extra")
+                .flatMap(each -> strings(properties.apply(EXPORTED + each)).stream())
+                .toList();
+        if (!intents.isEmpty()) {
+            throw wrong(object, EXPORTED + "intents requires " + intents + ", but Consort implements no intents");
         }
         Class<?> type = type(object, properties);
         Object name = properties.apply(NAME);
@@ -62,13 +87,14 @@ record ExportedService(
                         RESULTS, results.equals("compared")));
     }
 
-    /** Registers the object with the group's services. */
-    Registration register(Services services) {
-        return register(services, type);
+    /** Registers the object with the group's services, or gives it other properties if it is registered already. */
+    Registration register(Services services, Map<String, Object> properties) {
+        return register(services, type, properties);
     }
 
-    private <T> Registration register(Services services, Class<T> as) {
-        ServiceBuilder<T> builder = services.replicate(as, name, as.cast(object));
+    private <T> Registration register(Services services, Class<T> as, Map<String, Object> properties) {
+        ServiceBuilder<T> builder =
+                services.replicate(as, name, as.cast(object)).properties(properties);
         if (flags.getOrDefault(STATELESS, false)) {
             builder = builder.stateless();
         }

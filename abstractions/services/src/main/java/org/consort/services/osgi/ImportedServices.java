@@ -3,6 +3,8 @@ package org.consort.services.osgi;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Registration;
 import org.consort.service.ServiceInfo;
@@ -20,10 +22,18 @@ import org.osgi.framework.ServiceRegistration;
  */
 final class ImportedServices {
 
+    /**
+     * The proxies of a service.
+     *
+     * @param properties those of the longest-serving object
+     */
+    private record ServiceProxies(
+            List<String> interfaces, Map<String, Object> properties, ServiceRegistration<?> registration) {}
+
     private final BundleContext bundles;
     private final String group;
     private final Services services;
-    private final Map<String, ServiceRegistration<?>> offered = new ConcurrentHashMap<>();
+    private final Map<String, ServiceProxies> offered = new ConcurrentHashMap<>();
     private final Registration watch;
 
     ImportedServices(BundleContext bundles, String group, Services services) {
@@ -47,38 +57,50 @@ final class ImportedServices {
     }
 
     private void changed(Map<String, ServiceInfo> list) {
-        for (String name : List.copyOf(offered.keySet())) {
+        offered.forEach((name, proxies) -> {
             ServiceInfo info = list.get(name);
-            if (info == null || !isServed(info)) {
+            if (info == null || served(info).isEmpty() || !info.interfaces().equals(proxies.interfaces())) {
                 withdraw(name);
             }
-        }
-        list.forEach((name, info) -> {
-            if (isServed(info)) {
-                offered.computeIfAbsent(name, n -> offer(info));
-            }
         });
+        list.values().forEach(info -> served(info).ifPresent(carrier -> offer(info, carrier.properties())));
     }
 
-    private static boolean isServed(ServiceInfo info) {
-        return info.carriers().stream().anyMatch(carrier -> carrier.role() == ServiceInfo.Role.LIVE);
+    /** The longest-serving object; empty if none serves. */
+    private static Optional<ServiceInfo.Carrier> served(ServiceInfo info) {
+        return info.carriers().stream()
+                .filter(carrier -> carrier.role() == ServiceInfo.Role.LIVE)
+                .findFirst();
     }
 
-    private ServiceRegistration<?> offer(ServiceInfo info) {
-        Hashtable<String, Object> properties = new Hashtable<>();
-        properties.put("service.imported", "true");
-        properties.put("service.imported.configs", new String[] {ExportedService.CONFIG + info.algorithm()});
-        properties.put(ExportedService.GROUP, group);
-        properties.put(ExportedService.NAME, info.name());
-        return bundles.registerService(
-                info.interfaces().toArray(String[]::new), new Factory(services, info), properties);
+    private void offer(ServiceInfo info, Map<String, Object> own) {
+        ServiceProxies last = offered.get(info.name());
+        if (last != null && last.properties().equals(own)) {
+            return;
+        }
+        Map<String, Object> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        all.putAll(own);
+        all.put("service.imported", "true");
+        all.put("service.imported.configs", new String[] {ExportedService.CONFIG + info.algorithm()});
+        all.put(ExportedService.GROUP, group);
+        all.put(ExportedService.NAME, info.name());
+        Hashtable<String, Object> properties = new Hashtable<>(all);
+        ServiceRegistration<?> registration;
+        if (last == null) {
+            registration = bundles.registerService(
+                    info.interfaces().toArray(String[]::new), new Factory(services, info), properties);
+        } else {
+            registration = last.registration();
+            registration.setProperties(properties);
+        }
+        offered.put(info.name(), new ServiceProxies(info.interfaces(), own, registration));
     }
 
     private void withdraw(String name) {
-        ServiceRegistration<?> registration = offered.remove(name);
-        if (registration != null) {
+        ServiceProxies proxies = offered.remove(name);
+        if (proxies != null) {
             try {
-                registration.unregister();
+                proxies.registration().unregister();
             } catch (IllegalStateException e) {
                 // The bundle that registered it has stopped, which has unregistered its services.
                 return;
@@ -97,7 +119,8 @@ final class ImportedServices {
         @Override
         public @Nullable Object getService(Bundle bundle, ServiceRegistration<Object> registration) {
             try {
-                return services.proxy(bundle.loadClass(info.interfaces().get(0)), info.name());
+                return RemoteProxy.of(
+                        services, bundle.loadClass(info.interfaces().get(0)), info.name());
             } catch (ClassNotFoundException e) {
                 // A bundle that does not see the interface can't use the proxy. The framework reports that there is no
                 // service object.

@@ -17,16 +17,21 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
 
 /**
- * Replicates OSGi services whose properties ask for it, and registers proxies of the services of each group. The properties follow the Remote
- * Services specification.
+ * The distribution provider of the Remote Services specification: replicates OSGi services whose properties ask for it, and registers proxies of the
+ * services of each group.
  *
  * <p>{@code service.exported.interfaces} and {@code service.exported.configs=consort.ALGORITHM} export a service, {@code consort.group} names the
- * group, and {@code consort.service} the service. A proxy has the properties {@code service.imported=true}, {@code consort.group} and
+ * group, and {@code consort.service} the service. A proxy has the service's own properties, {@code service.imported=true}, {@code consort.group} and
  * {@code consort.service}.
  */
 @Component(
-        service = {},
-        immediate = true)
+        service = Whiteboard.class,
+        immediate = true,
+        property = {
+            "remote.configs.supported=consort.active",
+            "remote.configs.supported=consort.hot-standby",
+            "remote.intents.supported="
+        })
 public final class Whiteboard implements ServiceTrackerCustomizer<Object, ExportedService> {
 
     private static final String FILTER =
@@ -63,7 +68,18 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
         String group = String.valueOf(properties.get(ExportedService.GROUP));
         groups.put(group, services);
         imports.put(group, new ImportedServices(bundles, group, services));
-        exports.forEach((reference, exported) -> carry(new CarriedObject(reference, group), exported));
+        IllegalArgumentException wrong = new IllegalArgumentException(
+                "some services are not replicated in group " + group + "; the suppressed exceptions say why");
+        exports.forEach((reference, exported) -> {
+            try {
+                carry(new CarriedObject(reference, group), exported);
+            } catch (RuntimeException e) {
+                wrong.addSuppressed(e);
+            }
+        });
+        if (wrong.getSuppressed().length > 0) {
+            throw wrong;
+        }
     }
 
     /** The services of a group are no longer available. */
@@ -78,12 +94,19 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
         }
     }
 
+    /** Registers an object with a group, or gives it its present properties if it is registered already. */
     private void carry(CarriedObject object, ExportedService exported) {
         Services services = groups.get(object.group());
         if (services == null || !exported.group().equals(object.group())) {
             return;
         }
-        carried.computeIfAbsent(object, o -> exported.register(services));
+        carried.compute(object, (o, last) -> {
+            Registration next = exported.register(services, ExportedService.properties(object.reference()));
+            if (last != null) {
+                last.close();
+            }
+            return next;
+        });
         if (!exports.containsKey(object.reference()) || groups.get(object.group()) != services) {
             leave(object);
         }
@@ -99,20 +122,27 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
     /** Registers an exported service. If its properties are wrong, this throws, and the framework logs the exception. */
     @Override
     public ExportedService addingService(ServiceReference<Object> reference) {
-        ExportedService exported = ExportedService.of(bundles.getService(reference), reference::getProperty);
-        exports.put(reference, exported);
-        carry(new CarriedObject(reference, exported.group()), exported);
-        return exported;
+        try {
+            ExportedService exported = ExportedService.of(bundles.getService(reference), reference::getProperty);
+            exports.put(reference, exported);
+            carry(new CarriedObject(reference, exported.group()), exported);
+            return exported;
+        } catch (RuntimeException e) {
+            exports.remove(reference);
+            bundles.ungetService(reference);
+            throw e;
+        }
     }
 
     /** The properties of an exported service have changed. */
     @Override
     public void modifiedService(ServiceReference<Object> reference, ExportedService old) {
         ExportedService exported = ExportedService.of(old.object(), reference::getProperty);
-        if (!exported.equals(exports.put(reference, exported))) {
-            leave(new CarriedObject(reference, old.group()));
-            carry(new CarriedObject(reference, exported.group()), exported);
+        ExportedService last = exports.put(reference, exported);
+        if (last != null && !last.equals(exported)) {
+            leave(new CarriedObject(reference, last.group()));
         }
+        carry(new CarriedObject(reference, exported.group()), exported);
     }
 
     /** An exported service is gone. Its state stays in the group. */

@@ -104,6 +104,20 @@ class PlainEncodingTest {
         assertEquals(0, bytes(null, void.class).length);
     }
 
+    record Nested<T>(Pair<List<T>, T[]> pair, List<? extends T> more) {}
+
+    record OfTexts(Nested<String> texts) {}
+
+    @Test
+    void a_type_variable_may_be_part_of_another_type() throws IOException {
+        encoding.check(OfTexts.class);
+        OfTexts given = new OfTexts(new Nested<>(new Pair<>(List.of("a"), new String[] {"b"}), List.of("c")));
+        OfTexts back = (OfTexts) encoding.read(ByteBuffer.wrap(bytes(given, OfTexts.class)), OfTexts.class);
+        assertEquals(List.of("a"), back.texts().pair().first());
+        assertArrayEquals(new String[] {"b"}, back.texts().pair().second());
+        assertEquals(List.of("c"), back.texts().more());
+    }
+
     record Bag(Set<String> set, Map<String, String> map) {}
 
     @Test
@@ -119,10 +133,13 @@ class PlainEncodingTest {
 
     record Open(Object anything) {}
 
+    record Half(Pair<String, String> good, Pair<String, Object> bad) {}
+
     @Test
     void what_can_not_be_encoded_is_named() {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> encoding.check(Open.class));
         assertTrue(e.getMessage().contains("java.lang.Object"), e.getMessage());
+        assertThrows(IllegalArgumentException.class, () -> encoding.check(Half.class));
         assertThrows(IllegalArgumentException.class, () -> encoding.check(List.class));
         assertThrows(IllegalArgumentException.class, () -> encoding.check(Runnable.class));
     }
@@ -150,5 +167,12 @@ class PlainEncodingTest {
         Tree tree = new Tree("endless", branches);
         branches.add(tree);
         assertThrows(IllegalArgumentException.class, () -> bytes(tree, Tree.class));
+    }
+
+    @Test
+    void a_string_with_an_unpaired_surrogate_is_refused() {
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> new PlainEncoding().write("a\ud83d", String.class, new ByteArrayOutputStream()));
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -32,6 +33,7 @@ final class Cluster {
 
     final List<Node> nodes = new ArrayList<>();
     private final Deque<Runnable> submissions = new ArrayDeque<>();
+    private final List<Consumer<ServicesStateMachine>> log = new ArrayList<>();
     private View view;
     private long index = 1;
 
@@ -42,7 +44,7 @@ final class Cluster {
         }
         view = view(all);
         all.forEach(member -> nodes.add(new Node(member)));
-        nodes.forEach(node -> node.machine.viewChanged(view));
+        install(view);
     }
 
     Services at(int node) {
@@ -98,8 +100,21 @@ final class Cluster {
 
     /** Adds a member, which gets the state of the first one. */
     Node join() {
+        return join(prepare());
+    }
+
+    /** A member with the state of the first one, which is not in the view yet. */
+    Node prepare() {
         Node node = new Node(member(view.nextOrdinal()));
         node.restore(nodes.get(0).save());
+        return node;
+    }
+
+    View view() {
+        return view;
+    }
+
+    Node join(Node node) {
         List<Member> more = new ArrayList<>(view.members());
         more.add(node.member);
         nodes.add(node);
@@ -108,7 +123,7 @@ final class Cluster {
     }
 
     /** Replaces the model at a member, as an update of its bundle does. The caller registers again what users had registered. */
-    void replace(int at, java.util.function.Consumer<Services> register) {
+    void replace(int at, Consumer<Services> register) {
         Node old = nodes.get(at);
         byte[] state = old.save();
         Node node = new Node(old.member);
@@ -123,7 +138,31 @@ final class Cluster {
     private void change(List<Member> members) {
         index++;
         view = view(members);
-        nodes.forEach(node -> node.machine.viewChanged(view));
+        install(view);
+    }
+
+    private void install(View next) {
+        log.add(machine -> machine.viewChanged(next));
+        nodes.forEach(node -> node.machine.viewChanged(next));
+    }
+
+    /** All processes end, and return with nothing but the log. */
+    void restart() {
+        List<Node> before = List.copyOf(nodes);
+        nodes.clear();
+        submissions.clear();
+        for (Node old : before) {
+            old.end();
+            old.machine.stop();
+            MemberId id = old.member.id();
+            nodes.add(new Node(new Member(
+                    view.nextOrdinal() + nodes.size(),
+                    new MemberId(id.name(), id.incarnation() + 100),
+                    Map.of(),
+                    Map.of())));
+        }
+        nodes.forEach(node -> log.forEach(event -> event.accept(node.machine)));
+        change(nodes.stream().map(node -> node.member).toList());
     }
 
     private View view(List<Member> members) {
@@ -144,6 +183,8 @@ final class Cluster {
     private void order(Node from, ByteBuffer payload, CompletableFuture<Outcome> outcome) {
         index++;
         Receipt receipt = new Receipt(1, index);
+        long at = index;
+        log.add(machine -> machine.apply(new OrderedEntry(at, from.member, false, payload.duplicate())));
         for (Node node : List.copyOf(nodes)) {
             ByteBuffer result = node.machine.apply(new OrderedEntry(index, from.member, node == from, payload));
             if (node == from) {

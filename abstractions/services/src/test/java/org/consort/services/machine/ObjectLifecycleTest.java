@@ -2,6 +2,7 @@ package org.consort.services.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,10 +10,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.consort.Registration;
+import org.consort.service.NotExecutedException;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
 import org.junit.jupiter.api.Test;
@@ -44,6 +51,56 @@ class ObjectLifecycleTest {
         return cluster.at(0).list().get("ledger").carriers().stream()
                 .map(ServiceInfo.Carrier::role)
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"active", "hot-standby"})
+    void calls_wait_for_an_object_that_was_just_registered(String algorithm) {
+        Cluster cluster = new Cluster(2);
+        NotesService proxy = cluster.at(0).proxy(NotesService.class, "ledger");
+        cluster.at(1)
+                .replicate(NotesService.class, "other", new PlainNotesService())
+                .by(algorithm);
+        for (int round = 0; round < 2; round++) {
+            PlainNotesService notes = new PlainNotesService();
+            Registration registration =
+                    cluster.at(0).replicate(NotesService.class, "ledger", notes).by(algorithm);
+            CompletableFuture<Integer> first = proxy.addLater("a");
+            // Other entries are ordered before the object has saved its initial state.
+            while (cluster.orderNext()) {
+                cluster.nodes.get(1).settle();
+            }
+            CompletableFuture<Integer> second = proxy.addLater("b");
+            assertEquals(2 * round + 1, cluster.settled(first));
+            assertEquals(2 * round + 2, second.join());
+            registration.close();
+        }
+    }
+
+    @Test
+    void calls_do_not_wait_for_an_object_that_will_never_serve() {
+        Cluster cluster = new Cluster(1);
+        NotesService proxy = cluster.at(0).proxy(NotesService.class, "ledger");
+        Registration registration = cluster.at(0)
+                .replicate(NotesService.class, "ledger", new PlainNotesService())
+                .active();
+        CompletableFuture<Integer> closed = proxy.addLater("a");
+        registration.close();
+        cluster.settle();
+        assertInstanceOf(
+                NotExecutedException.class,
+                assertThrows(CompletionException.class, closed::join).getCause());
+
+        cluster.at(0)
+                .replicate(NotesService.class, "ledger", new PlainNotesService())
+                .active();
+        CompletableFuture<Integer> stopped = proxy.addLater("a");
+        cluster.nodes.get(0).end();
+        cluster.nodes.get(0).machine.stop();
+        cluster.nodes.get(0).settle();
+        assertInstanceOf(
+                NotExecutedException.class,
+                assertThrows(CompletionException.class, stopped::join).getCause());
     }
 
     @ParameterizedTest
@@ -86,6 +143,106 @@ class ObjectLifecycleTest {
         assertEquals(first.texts, late.texts);
     }
 
+    @Test
+    void a_member_fetches_the_large_states_of_several_services_at_once() {
+        Cluster cluster = new Cluster(2);
+        for (int at = 0; at < 2; at++) {
+            for (String name : List.of("one", "two", "three")) {
+                PlainNotesService notes = new PlainNotesService();
+                IntStream.range(0, 20).forEach(i -> notes.add("x".repeat(20_000)));
+                cluster.at(at).replicate(NotesService.class, name, notes).active();
+            }
+            cluster.settle();
+        }
+        cluster.at(1)
+                .list()
+                .values()
+                .forEach(service -> assertEquals(
+                        2,
+                        service.carriers().stream()
+                                .filter(carrier -> carrier.role() == Role.LIVE)
+                                .count()));
+    }
+
+    @Test
+    void a_listener_gets_the_last_of_many_changes() {
+        Cluster cluster = new Cluster(1);
+        List<Integer> heard = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            cluster.at(0)
+                    .replicate(NotesService.class, "ledger" + i, new PlainNotesService())
+                    .active();
+        }
+        cluster.at(0).watch(list -> heard.add(list.size()));
+        cluster.nodes.get(0).settle();
+        while (cluster.orderNext()) {
+            // The callback thread is busy meanwhile.
+        }
+        cluster.settle();
+        assertEquals(100, heard.get(heard.size() - 1));
+        assertTrue(heard.size() < 10, "heard " + heard.size() + " times");
+    }
+
+    @Test
+    void a_listener_that_fails_keeps_the_others_from_nothing() {
+        Cluster cluster = new Cluster(1);
+        List<Integer> heard = new ArrayList<>();
+        cluster.at(0).watch(list -> {
+            throw new IllegalStateException("of the test");
+        });
+        cluster.at(0).watch(list -> heard.add(list.size()));
+        cluster.at(0)
+                .replicate(NotesService.class, "ledger", new PlainNotesService())
+                .active();
+        for (int failures = 0; !heard.contains(1); failures++) {
+            assertTrue(failures < 10, "heard " + heard);
+            try {
+                cluster.settle();
+            } catch (IllegalStateException e) {
+                // The host reports it.
+            }
+        }
+    }
+
+    @Test
+    void a_service_without_objects_can_be_removed_with_its_state() {
+        Cluster cluster = new Cluster(2);
+        Registration first = carry(cluster, 0, new PlainNotesService.Growing(), "active");
+        Registration second = carry(cluster, 1, new PlainNotesService.Growing(), "active");
+        add(cluster, 0, "before");
+        CompletableFuture<Void> early = cluster.at(0).remove("ledger");
+        cluster.settle();
+        String why = assertThrows(CompletionException.class, early::join).getMessage();
+        assertTrue(why.contains("close their registrations first"), why);
+        first.close();
+        second.close();
+        cluster.settle();
+        CompletableFuture<Void> removed = cluster.at(1).remove("ledger");
+        cluster.settle();
+        removed.join();
+        assertEquals(Map.of(), cluster.at(0).list());
+
+        PlainNotesService.Growing anew = new PlainNotesService.Growing();
+        carry(cluster, 1, anew, "active");
+        add(cluster, 0, "after");
+        assertEquals(List.of("after"), anew.texts);
+    }
+
+    @Test
+    void a_listener_hears_of_services_when_they_can_be_called() {
+        Cluster cluster = new Cluster(1);
+        carry(cluster, 0, new PlainNotesService(), "active");
+        List<Set<String>> heard = new ArrayList<>();
+        Cluster.Node joiner = cluster.prepare();
+        joiner.services().watch(list -> heard.add(list.keySet()));
+        joiner.machine.viewChanged(cluster.view());
+        joiner.settle();
+        assertEquals(List.of(), heard);
+        cluster.join(joiner);
+        cluster.settle();
+        assertEquals(Set.of("ledger"), heard.get(0));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
     void who_gives_the_state_may_go_meanwhile(String algorithm) {
@@ -125,6 +282,82 @@ class ObjectLifecycleTest {
         assertEquals(List.of("before", "meanwhile", "after"), again.texts);
         assertEquals(List.of("before"), first.texts);
         assertEquals(again.texts, second.texts);
+    }
+
+    @Test
+    void an_object_that_is_replaced_as_soon_as_it_serves_gets_no_more_calls() {
+        Cluster cluster = new Cluster(1);
+        PlainNotesService first = new PlainNotesService();
+        Registration registration =
+                cluster.at(0).replicate(NotesService.class, "ledger", first).active();
+        Cluster.Node node = cluster.nodes.get(0);
+        node.settle();
+        cluster.orderNext();
+        // The outcome of the registration arrives when the object is not registered any more.
+        node.callbacks().forEach(Runnable::run);
+        node.callbacks().clear();
+        registration.close();
+        PlainNotesService second = new PlainNotesService();
+        carry(cluster, 0, second, "active");
+        assertEquals(1, add(cluster, 0, "a"));
+        assertEquals(List.of("a"), second.texts);
+        assertEquals(List.of(), first.texts);
+    }
+
+    @Test
+    void all_members_see_the_properties_of_objects() {
+        Cluster cluster = new Cluster(2);
+        Map<String, Object> properties = Map.of(
+                "region",
+                "eu",
+                "rank",
+                5,
+                "flags",
+                new boolean[] {true},
+                "sizes",
+                new Long[] {7L},
+                "tags",
+                List.of("a"));
+        Map<String, Object> more = new HashMap<>(properties);
+        more.put("no type of properties", Thread.currentThread());
+        cluster.at(0)
+                .replicate(NotesService.class, "ledger", new PlainNotesService())
+                .properties(more)
+                .active();
+        cluster.settle();
+        cluster.join();
+        for (int i = 0; i < 3; i++) {
+            Map<String, Object> seen =
+                    cluster.at(i).list().get("ledger").carriers().get(0).properties();
+            assertEquals(properties.keySet(), seen.keySet());
+            properties.forEach((name, value) -> assertTrue(Objects.deepEquals(value, seen.get(name)), name));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"active", "hot-standby"})
+    void an_object_gets_other_properties_while_it_serves(String algorithm) {
+        Cluster cluster = new Cluster(2);
+        PlainNotesService notes = new PlainNotesService();
+        Registration first = carry(cluster, 0, notes, algorithm);
+        carry(cluster, 1, new PlainNotesService(), algorithm);
+        List<ServiceInfo.Carrier> before = cluster.at(1).list().get("ledger").carriers();
+        int loads = notes.loads;
+        CompletableFuture<Integer> meanwhile =
+                cluster.at(1).proxy(NotesService.class, "ledger").addLater("a");
+        Registration second = cluster.at(0)
+                .replicate(NotesService.class, "ledger", notes)
+                .properties(Map.of("region", "eu"))
+                .by(algorithm);
+        first.close();
+        assertEquals(1, cluster.settled(meanwhile));
+        List<ServiceInfo.Carrier> after = cluster.at(1).list().get("ledger").carriers();
+        assertEquals(before.get(0).member(), after.get(0).member(), "it is still the longest-serving one");
+        assertEquals(Map.of("region", "eu"), after.get(0).properties());
+        assertEquals(loads, notes.loads);
+        second.close();
+        cluster.settle();
+        assertEquals(List.of(Role.LIVE, Role.DORMANT), roles(cluster));
     }
 
     @Test

@@ -43,6 +43,28 @@ class ReplicationTest {
         return cluster.at(at).proxy(NotesService.class, "ledger").addLater(text);
     }
 
+    /** One member has founded the service, and another one has got the state from it. No snapshot was taken since. */
+    @ParameterizedTest
+    @ValueSource(strings = {"active", "hot-standby"})
+    void the_state_is_there_after_all_members_have_restarted_with_their_logs(String algorithm) {
+        for (int returns = 0; returns < 2; returns++) {
+            objects.clear();
+            Cluster cluster = cluster(algorithm, 3, 2);
+            add(cluster, 0, "one");
+            cluster.settle();
+            add(cluster, 2, "two");
+            cluster.settle();
+
+            cluster.restart();
+            cluster.settle();
+            carry(cluster, returns, algorithm);
+            cluster.tick(20);
+
+            assertEquals(3, cluster.settled(add(cluster, 2, "three")));
+            assertEquals(List.of("one", "two", "three"), objects.get(2).texts);
+        }
+    }
+
     private static Throwable failure(Cluster cluster, CompletableFuture<?> call) {
         cluster.settle();
         return assertThrows(CompletionException.class, call::join).getCause();

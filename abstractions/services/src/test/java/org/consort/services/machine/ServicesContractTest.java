@@ -3,6 +3,7 @@ package org.consort.services.machine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -41,7 +42,13 @@ class ServicesContractTest extends AbstractionContract {
         return switch (random.below(10)) {
             case 0, 1, 2 ->
                 EntryCodec.carry(new CarryRequest(
-                        descriptor, random.chance(0.8), random.chance(0.3), random.chance(0.6), generation));
+                        descriptor,
+                        random.chance(0.8),
+                        random.chance(0.3),
+                        random.chance(0.6),
+                        generation,
+                        ServiceProperties.of(Map.of("number", random.below(3))),
+                        random.chance(0.5) ? bytes : new byte[0]));
             case 3 -> EntryCodec.retire(name, random.chance(0.5));
             case 4 ->
                 EntryCodec.state(

@@ -1,0 +1,128 @@
+package org.consort.database.machine;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consort.database.Event;
+import org.consort.database.Key;
+import org.consort.database.Row;
+import org.consort.spi.abstraction.IntervalTree;
+
+/**
+ * Reads the history for many watches, and passes each write on to those that it touches. The others cost nothing. Writes that
+ * leave the history before they are read are reported as compacted. Callback thread.
+ */
+final class HistoryReader {
+
+    static final int AT_ONCE = 256;
+    private static final Event.Kind[] KINDS = {Event.Kind.PUT, Event.Kind.DELETED, Event.Kind.EXPIRED};
+
+    /** A key of a table. */
+    record Place(String table, byte[] key) {
+
+        /** The first one after a table. */
+        static Place after(String table) {
+            return new Place(table + '\0', new byte[0]);
+        }
+    }
+
+    private static final Comparator<Place> ORDER =
+            Comparator.comparing(Place::table).thenComparing(Place::key, Arrays::compareUnsigned);
+
+    private final IntervalTree<Place, Watcher> watchers = new IntervalTree<>(ORDER);
+
+    /** The revision up to which everything was read. */
+    private AtomicLong position = new AtomicLong();
+
+    /**
+     * Adds a watch. Returns false if it begins before the position.
+     *
+     * @param start the position, if there is no other watch
+     */
+    boolean add(Watcher watcher, long start) {
+        if (!watcher.isOpen()) {
+            return true;
+        }
+        if (watchers.isEmpty()) {
+            position.set(start);
+        }
+        if (watcher.watch().told() < position.get()) {
+            return false;
+        }
+        watcher.follow(watchers, position);
+        return true;
+    }
+
+    /** Passes all watches on to another reader, if this one has caught up with it. */
+    void moveTo(HistoryReader other) {
+        if (position.get() >= other.position.get()) {
+            watchers.values().forEach(watcher -> other.add(watcher, position.get()));
+        }
+    }
+
+    /** Reads on, but reports a limited number of writes, so that other callbacks run in between. Returns false if there may be more. */
+    boolean read(RowStore store) {
+        int reported = 0;
+        while (reported < AT_ONCE && !watchers.isEmpty()) {
+            long at = position.get();
+            long present = store.revision();
+            RowVersion commit = store.history().after(at);
+            long floor = store.history().floor();
+            if (floor > at) {
+                skip(floor);
+            } else if (commit == null || commit.revision > present) {
+                position.set(Math.max(at, present));
+                return true;
+            } else if (report(commit, store.history())) {
+                reported++;
+            }
+        }
+        return watchers.isEmpty();
+    }
+
+    /** Passes a write on. Returns false if it touches no watch. */
+    private boolean report(RowVersion commit, WriteHistory history) {
+        Set<Watcher> touched = new LinkedHashSet<>();
+        NavigableMap<Place, Event> events = new TreeMap<>(ORDER);
+        for (RowVersion version = commit; version != null; version = version.sibling) {
+            Place place = new Place(version.versions.table.name, version.versions.key);
+            List<Watcher> there = watchers.find(place, place);
+            if (!there.isEmpty()) {
+                touched.addAll(there);
+                events.put(place, event(version));
+            }
+        }
+        // If it was compacted in the meantime, events may be missing. The next step reports that.
+        if (history.floor() < commit.revision) {
+            touched.forEach(watcher -> watcher.changed(commit.revision, events));
+            position.set(commit.revision);
+        }
+        return !touched.isEmpty();
+    }
+
+    private static Event event(RowVersion version) {
+        Key key = Key.of(version.versions.key);
+        Optional<Row> row = version.isRow() ? Optional.of(SnapshotReads.row(version)) : Optional.empty();
+        return new Event(key, KINDS[version.kind], row);
+    }
+
+    /** This member has adopted a state of this revision. */
+    void adopt(long revision) {
+        if (revision < position.get()) {
+            skip(revision);
+        }
+    }
+
+    /** Continues at another revision, and reports that. Watches that begin later miss nothing. */
+    void skip(long to) {
+        long begin = Math.max(position.get() + 1, to);
+        position = new AtomicLong(to);
+        watchers.values().forEach(watcher -> watcher.skip(position, begin));
+    }
+}

@@ -1,0 +1,109 @@
+package org.consort.database.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.consort.Reply;
+import org.consort.database.Database;
+import org.consort.database.Grant;
+import org.consort.database.Key;
+import org.consort.database.LockRequest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Transactions that are slow, wait for long, or are cancelled. A body advances the cluster itself to let time pass. */
+class InteractiveTransactionsTest {
+
+    private static final Key X = Key.of("x");
+    private static final LockRequest LOCK = LockRequest.exclusive("t", X);
+
+    private final Cluster cluster = new Cluster(2);
+    private final Database a = cluster.at(0);
+    private final Database b = cluster.at(1);
+    private int runs;
+
+    @BeforeEach
+    void table() {
+        cluster.settled(a.create("t")).orThrow();
+    }
+
+    private CompletableFuture<Reply<Integer>> update(IntConsumer duringRun) {
+        return a.transact(session -> {
+            session.get("t", X);
+            duringRun.accept(++runs);
+            session.put("t", X, new byte[1]);
+            return runs;
+        });
+    }
+
+    private void overwrite() {
+        cluster.settled(b.put("t", X, new byte[2])).orThrow();
+    }
+
+    @Test
+    void a_body_that_takes_longer_than_its_turn_commits_only_if_its_rows_are_unchanged() {
+        var slow = update(run -> {
+            cluster.tick(100);
+            if (run <= 2) {
+                overwrite();
+            }
+        });
+
+        assertEquals(3, cluster.settled(slow).orThrow());
+    }
+
+    @Test
+    void transactions_stay_in_a_queue_that_takes_several_seconds() {
+        var all = IntStream.range(0, 10)
+                .mapToObj(i -> update(run -> cluster.tick(run > 10 ? 5 : 0)))
+                .toList();
+
+        all.forEach(one -> cluster.settled(one).orThrow());
+        assertEquals(19, runs);
+    }
+
+    @Test
+    void transactions_that_wait_for_their_turn_end_when_the_table_is_dropped() {
+        IntConsumer drop = run -> {
+            if (run == 5) {
+                cluster.settled(b.drop("t")).orThrow();
+            }
+        };
+        var all = IntStream.range(0, 4).mapToObj(i -> update(drop)).toList();
+
+        assertEquals(1, all.stream().map(cluster::settled).filter(Reply::isDone).count());
+    }
+
+    @Test
+    void a_cancelled_transaction_leaves_the_queue_and_does_not_run() {
+        Grant held = cluster.settled(b.lock(LOCK)).orThrow();
+        var waiting = a.transact(LOCK, session -> ++runs);
+        cluster.settle();
+
+        waiting.cancel(false);
+        update(run -> {}).cancel(false);
+        cluster.settle();
+
+        assertEquals(1, cluster.settled(a.locks()).orThrow().size());
+        cluster.settled(b.unlock(held)).orThrow();
+        assertEquals(0, runs);
+    }
+
+    @Test
+    void a_transaction_that_is_cancelled_while_it_runs_writes_nothing_and_unlocks() {
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        var running = a.transact(LOCK, session -> {
+            session.put("t", X, new byte[1]);
+            return started.complete(true);
+        });
+
+        assertTrue(cluster.settled(started.thenApply(running::cancel)));
+        assertEquals(Optional.empty(), a.get("t", X));
+        assertEquals(List.of(), cluster.settled(a.locks()).orThrow());
+    }
+}

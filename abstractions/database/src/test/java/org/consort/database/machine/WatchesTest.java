@@ -1,0 +1,339 @@
+package org.consort.database.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.consort.Registration;
+import org.consort.database.Database;
+import org.consort.database.Event;
+import org.consort.database.Key;
+import org.consort.database.Range;
+import org.consort.database.Transaction;
+import org.consort.database.Watch;
+import org.consort.database.WatchListener;
+import org.consort.testkit.abstraction.OrderedEntry;
+import org.consort.testkit.sim.SeededRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One member, whose callbacks run when the test wants. */
+class WatchesTest {
+
+    private final Cluster cluster = new Cluster(1);
+    private final Cluster.Node node = cluster.nodes.get(0);
+    private Database database = (Database) node.model.api();
+    private long index = 10;
+
+    /** What each write has written. */
+    private final TreeMap<Long, List<Key>> written = new TreeMap<>();
+
+    private final List<Checked> open = new ArrayList<>();
+    private final List<Checked> closed = new ArrayList<>();
+
+    /** A listener that notices at once if it is not notified of something in its range, or twice. */
+    private final class Checked implements WatchListener {
+        final Watch watch;
+        long told;
+        int calls;
+        /** With each version of the bundle. */
+        final List<Registration> registrations = new ArrayList<>();
+
+        Checked(Watch watch) {
+            this.watch = watch;
+        }
+
+        Checked open() {
+            register();
+            told = watch.told();
+            open.add(this);
+            return this;
+        }
+
+        void register() {
+            registrations.add(database.watch(watch, this));
+        }
+
+        @Override
+        public void changed(long revision, List<Event> events) {
+            assertTrue(open.contains(this) && revision > told, this + " at " + revision);
+            missesNothingUpTo(revision - 1);
+            assertEquals(
+                    inRange(written.get(revision)),
+                    events.stream().map(Event::key).toList(),
+                    this + " at " + revision);
+            told = revision;
+            calls++;
+            assertEquals(told, watch.told());
+        }
+
+        @Override
+        public void compacted(long after, long to) {
+            assertTrue(open.contains(this), this + " is closed");
+            if (to > after) {
+                missesNothingUpTo(after);
+            }
+            told = to;
+            assertEquals(told, watch.told());
+        }
+
+        void missesNothingUpTo(long revision) {
+            written.subMap(told, false, Math.max(told, revision), true)
+                    .forEach((missed, keys) -> assertEquals(List.of(), inRange(keys), this + " misses " + missed));
+        }
+
+        private List<Key> inRange(List<Key> keys) {
+            return keys.stream().filter(watch.range()::contains).toList();
+        }
+
+        @Override
+        public String toString() {
+            return "watch of " + watch.range() + ", told up to " + told;
+        }
+    }
+
+    /** Does the same for each write. */
+    private record Reaction(Runnable then) implements WatchListener {
+        @Override
+        public void changed(long revision, List<Event> events) {
+            then.run();
+        }
+
+        @Override
+        public void compacted(long after, long to) {}
+    }
+
+    @BeforeEach
+    void make_a_table() {
+        apply(RequestCodec.create("t", 1 << 20));
+    }
+
+    private long apply(ByteBuffer request) {
+        node.machine.apply(new OrderedEntry(++index, node.member, false, request));
+        return index;
+    }
+
+    private long put(String... keys) {
+        Transaction.Builder all = Transaction.of();
+        List<Key> sorted = List.of(keys).stream().sorted().map(Key::of).toList();
+        sorted.forEach(key -> all.put("t", key, new byte[1]));
+        written.put(index + 1, sorted);
+        return apply(RequestCodec.transaction(all.done()));
+    }
+
+    @Test
+    void a_write_takes_no_work_for_watches_that_it_does_not_touch() {
+        int[] calls = new int[20_000];
+        List<Watch> watches = IntStream.range(0, calls.length)
+                .mapToObj(i -> Watch.of("t", Range.only(Key.of("k" + i))))
+                .toList();
+        IntStream.range(0, calls.length).forEach(i -> database.watch(watches.get(i), new Reaction(() -> calls[i]++)));
+        node.settle();
+        long bytes = 0;
+        for (int i = 0; i < 1_000; i++) {
+            long revision = put("k" + i, "other");
+            assertEquals(1, node.callbacks().size(), "callbacks");
+            long before = allocatedBytes();
+            node.settle();
+            bytes += allocatedBytes() - before;
+            assertEquals(1, calls[i]);
+            assertEquals(revision, watches.get(calls.length - 1).told(), "told to one that was not touched");
+        }
+        assertEquals(1_000, IntStream.of(calls).sum());
+        // A list of all watches has 80,000 bytes.
+        assertTrue(bytes < 1_000 * 20_000, bytes + " bytes for 1,000 writes");
+    }
+
+    /** Notes what it is notified of. */
+    private record Noted(List<String> heard) implements WatchListener {
+        @Override
+        public void changed(long revision, List<Event> events) {
+            heard.add("changed " + revision);
+        }
+
+        @Override
+        public void compacted(long after, long to) {
+            heard.add("compacted " + after + " " + to);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void a_watch_reports_that_the_state_of_another_line_took_over_whatever_its_revision(int writes) throws IOException {
+        Noted noted = new Noted(new ArrayList<>());
+        database.watch(Watch.of("t", Range.all()), noted);
+        Cluster.Node other = new Cluster(1).nodes.get(0);
+        other.restore(node.save());
+        long fork = index;
+        put("a");
+        cluster.changeLine();
+        put("a");
+        node.settle();
+        for (int i = 1; i <= writes; i++) {
+            ByteBuffer put = RequestCodec.put("t", Key.of("b"), new byte[1]);
+            other.machine.apply(new OrderedEntry(fork + i, other.member, false, put));
+        }
+
+        node.restore(other.save());
+        cluster.changeLine();
+        node.settle();
+        database.watch(Watch.from(fork + 1, "t", Range.all()), noted);
+        index = fork + writes;
+        String next = "changed " + put("c");
+        node.settle();
+
+        String to = " " + (fork + writes);
+        assertEquals(
+                List.of(
+                        "changed " + (fork + 1),
+                        "changed " + (fork + 2),
+                        "compacted " + (fork + 2) + to,
+                        "compacted " + fork + to,
+                        next,
+                        next),
+                noted.heard);
+    }
+
+    private static long allocatedBytes() {
+        return ((ThreadMXBean) ManagementFactory.getThreadMXBean())
+                .getThreadAllocatedBytes(Thread.currentThread().getId());
+    }
+
+    @Test
+    void a_listener_that_fails_keeps_no_event_from_itself_or_others() {
+        List<String> heard = new ArrayList<>();
+        for (String name : List.of("a", "b")) {
+            database.watch(Watch.of("t", Range.all()), new Reaction(() -> {
+                heard.add(name);
+                throw new AssertionError(name);
+            }));
+        }
+        put("k");
+        put("k");
+        for (String name : List.of("a", "b", "a", "b")) {
+            assertEquals(name, assertThrows(AssertionError.class, node::settle).getMessage());
+        }
+        node.settle();
+        assertEquals(List.of("a", "b", "a", "b"), heard);
+    }
+
+    @Test
+    void a_listener_can_end_its_watch_and_others() {
+        List<Registration> all = new ArrayList<>();
+        List<String> heard = new ArrayList<>();
+        for (String name : List.of("a", "b")) {
+            all.add(database.watch(Watch.of("t", Range.all()), new Reaction(() -> {
+                heard.add(name);
+                all.forEach(Registration::close);
+            })));
+        }
+        put("k");
+        put("k");
+        node.settle();
+        assertEquals(List.of("a"), heard);
+        assertEquals("0", database.statistics().get("database.watches"));
+    }
+
+    @Test
+    void other_callbacks_run_while_a_watch_catches_up() {
+        IntStream.range(0, 2_000).forEach(i -> put("k"));
+        Checked late = new Checked(Watch.from(1, "t", Range.all())).open();
+        List<Integer> calls = new ArrayList<>();
+        node.callback(() -> calls.add(late.calls));
+        node.settle();
+        assertTrue(calls.get(0) < 1_000, calls + " calls came first");
+        assertEquals(2_000, late.calls);
+    }
+
+    /** Callbacks are behind, watches begin anywhere and end, the history is compacted, and the member and the bundle are replaced. */
+    @RepeatedTest(10)
+    void each_watch_is_told_of_everything_in_its_range_once_and_in_order(RepetitionInfo seed) throws IOException {
+        SeededRandom random = new SeededRandom(seed.getCurrentRepetition());
+        for (int step = 0; step < 2_000; step++) {
+            switch (random.below(100)) {
+                case 0 -> apply(RequestCodec.compact(index - random.below(30)));
+                case 1 -> updateBundle();
+                case 2 -> returnToEarlierState(random.below(20));
+                case 3, 4, 5, 6 -> new Checked(anyWatch(random)).open();
+                case 7, 8, 9 -> close(random);
+                default -> {
+                    if (random.chance(0.5)) {
+                        put(key(random), "k" + random.below(9) + "x");
+                    } else if (!node.callbacks().isEmpty()) {
+                        node.callbacks().remove(0).run();
+                    }
+                }
+            }
+        }
+        node.settle();
+        open.forEach(watch -> watch.missesNothingUpTo(index));
+        closed.forEach(watch -> watch.missesNothingUpTo(watch.watch.told()));
+        assertTrue(open.stream().mapToInt(watch -> watch.calls).sum() > 0);
+    }
+
+    private static String key(SeededRandom random) {
+        return "k" + random.below(9);
+    }
+
+    private Watch anyWatch(SeededRandom random) {
+        Key first = Key.of(key(random));
+        Range range = switch (random.below(4)) {
+            case 0 -> Range.only(first);
+            case 1 -> Range.prefix(first);
+            case 2 -> Range.from(first);
+            default -> Range.of(first, Key.of("k9"));
+        };
+        return random.chance(0.5)
+                ? Watch.of("t", range)
+                : Watch.from(Math.max(1, index - random.below(600)), "t", range);
+    }
+
+    private void close(SeededRandom random) {
+        if (!open.isEmpty()) {
+            Checked gone = open.remove(random.below(open.size()));
+            gone.registrations.forEach(Registration::close);
+            // Otherwise it has not been told yet that the member has adopted an earlier state.
+            if (gone.watch.told() <= index) {
+                closed.add(gone);
+            }
+        }
+    }
+
+    /** As the host does it: the next version gets the same watches, and callbacks of the last one are still on their way. */
+    private void updateBundle() throws IOException {
+        byte[] state = node.save();
+        DatabaseModel next = new DatabaseModel(node.group(), 8, new HeapLimit(Cluster.HEAP_BYTES));
+        database = (Database) next.api();
+        open.forEach(Checked::register);
+        node.machine = (DatabaseStateMachine) next.machine(node);
+        node.restore(state);
+        node.save();
+    }
+
+    private void returnToEarlierState(int writes) throws IOException {
+        node.settle();
+        byte[] state = node.save();
+        long before = index;
+        for (int i = 0; i < writes; i++) {
+            put("k" + i % 9);
+        }
+        node.settle();
+        node.restore(state);
+        node.save();
+        index = before;
+        written.tailMap(before, false).clear();
+        closed.clear();
+    }
+}

@@ -1,0 +1,84 @@
+package org.consort.services.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.consort.service.OutcomeUnknownException;
+import org.junit.jupiter.api.Test;
+
+/** Services that call services. A method advances the cluster itself where a real one would wait. */
+class NestedCallsTest {
+
+    private static final CompletableFuture<String> DONE = CompletableFuture.completedFuture("done");
+
+    interface Step {
+        CompletableFuture<String> run(boolean nested);
+    }
+
+    private final Cluster cluster = new Cluster(2);
+
+    private static Step carry(Cluster in, int node, String name, Step object) {
+        in.at(node).replicate(Step.class, name, object).stateless().hotStandby();
+        in.settle();
+        return in.at(node).proxy(Step.class, name);
+    }
+
+    private static CompletableFuture<String> settled(Cluster in, CompletableFuture<String> call) {
+        return CompletableFuture.completedFuture(in.settled(call.exceptionally(Throwable::toString)));
+    }
+
+    @Test
+    void a_cycle_over_two_members_is_refused() {
+        Step b = cluster.at(0).proxy(Step.class, "b");
+        Step a = cluster.at(1).proxy(Step.class, "a");
+        carry(cluster, 0, "a", nested -> nested ? settled(cluster, b.run(true)) : DONE);
+        carry(cluster, 1, "b", nested -> settled(cluster, a.run(false)));
+
+        String answer = cluster.settled(a.run(true));
+
+        assertTrue(answer.contains("REFUSED") && answer.contains("a -> b -> a"), answer);
+        assertEquals("done", cluster.settled(b.run(true)));
+    }
+
+    @Test
+    void a_service_of_the_same_name_in_another_group_can_be_called() {
+        Cluster other = new Cluster(1);
+        Step far = carry(other, 0, "a", nested -> DONE);
+        Step near = carry(cluster, 0, "a", nested -> settled(other, far.run(false)));
+
+        assertEquals("done", cluster.settled(near.run(true)));
+    }
+
+    @Test
+    void a_call_of_the_own_service_from_another_thread_is_reported_and_times_out() {
+        Step a = cluster.at(0).proxy(Step.class, "a");
+        carry(cluster, 0, "a", nested -> {
+            if (nested) {
+                var inner = CompletableFuture.supplyAsync(() -> a.run(false))
+                        .orTimeout(60, TimeUnit.SECONDS)
+                        .join();
+                cluster.tick(30);
+                assertTrue(why().contains("running for 30 s"), why());
+                assertFalse(inner.isDone());
+                cluster.tick(1);
+                assertInstanceOf(
+                        OutcomeUnknownException.class,
+                        cluster.settled(inner.handle((value, failure) -> failure))
+                                .getCause());
+            }
+            return DONE;
+        });
+
+        assertEquals("done", cluster.settled(a.run(true)));
+        assertEquals("", why());
+    }
+
+    private String why() {
+        return Objects.requireNonNull(cluster.at(0).list().get("a")).why();
+    }
+}

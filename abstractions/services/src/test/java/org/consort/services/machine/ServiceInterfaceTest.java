@@ -1,0 +1,170 @@
+package org.consort.services.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.consort.service.ServiceInterface;
+import org.consort.service.ServiceMethod;
+import org.consort.services.encoding.PlainEncoding;
+import org.junit.jupiter.api.Test;
+
+/** Interfaces of services that extend others: with type variables, bridge methods, default methods, and methods that they inherit twice. */
+class ServiceInterfaceTest {
+
+    record Order(String customer, int amount) {}
+
+    /** An exception of a type that a type variable stands for. */
+    static final class UnpaidException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private UnpaidException(String message) {
+            super(message);
+        }
+    }
+
+    interface Source<T, E extends Exception> {
+        T get() throws E;
+    }
+
+    interface Repository<T, K> {
+        CompletableFuture<Integer> put(K key, T value);
+
+        CompletionStage<Optional<T>> find(K key);
+
+        CompletionStage<? extends Map<K, List<T>>> all();
+
+        default CompletableFuture<Integer> putTwice(K key, T value) {
+            put(key, value);
+            return put(key, value);
+        }
+    }
+
+    interface OrderRepository extends Repository<Order, String>, Source<CompletableFuture<Integer>, UnpaidException> {
+        @Override
+        CompletableFuture<Optional<Order>> find(String key);
+
+        @Override
+        CompletableFuture<Map<String, List<Order>>> all();
+
+        /** Proxies answer this themselves. */
+        @Override
+        boolean equals(Object other);
+    }
+
+    private static final class Orders implements OrderRepository {
+        private final Map<String, List<Order>> all = new TreeMap<>();
+
+        @Override
+        public CompletableFuture<Integer> put(String key, Order order) {
+            all.merge(key, List.of(order), (one, other) -> List.of(one.get(0), order));
+            return CompletableFuture.completedFuture(all.get(key).size());
+        }
+
+        @Override
+        public CompletableFuture<Optional<Order>> find(String key) {
+            return CompletableFuture.completedFuture(
+                    Optional.ofNullable(all.get(key)).map(orders -> orders.get(0)));
+        }
+
+        @Override
+        public CompletableFuture<Map<String, List<Order>>> all() {
+            return CompletableFuture.completedFuture(all);
+        }
+
+        @Override
+        public CompletableFuture<Integer> get() throws UnpaidException {
+            throw new UnpaidException("2 orders");
+        }
+    }
+
+    @Test
+    void callers_use_any_interface_that_the_services_interface_extends() throws Exception {
+        Cluster cluster = new Cluster(2);
+        cluster.at(0)
+                .replicate(OrderRepository.class, "orders", new Orders())
+                .stateless()
+                .active();
+        cluster.settle();
+        OrderRepository orders = cluster.at(1).proxy(OrderRepository.class, "orders");
+        Repository<Order, String> repository = orders;
+        Order order = new Order("ann", 5);
+
+        assertEquals(1, cluster.settled(orders.put("a", order)));
+        assertEquals(2, cluster.settled(repository.putTwice("a", order)));
+        assertEquals(Optional.of(order), cluster.settled(orders.find("a")));
+        assertEquals(Optional.of(order), cluster.settled(repository.find("a").toCompletableFuture()));
+        assertEquals(
+                Map.of("a", List.of(order, order)),
+                cluster.settled(repository.all().toCompletableFuture()));
+        CompletableFuture<Integer> unpaid = orders.get();
+        cluster.settle();
+        assertInstanceOf(
+                UnpaidException.class,
+                assertThrows(CompletionException.class, unpaid::join).getCause());
+    }
+
+    interface Sized {
+        Number size();
+    }
+
+    interface Counted {
+        Integer size();
+    }
+
+    interface Both extends Sized, Counted {}
+
+    interface Again extends Counted, Sized, Both {
+        <T extends Order> int add(T order);
+    }
+
+    @Test
+    void a_method_that_is_inherited_twice_is_one_method_with_the_most_specific_result() {
+        for (Class<?> type : List.of(Both.class, Again.class)) {
+            ServiceInterface methods = new ServiceInterface(type);
+            methods.check(new PlainEncoding());
+            List<ServiceMethod> sizes = methods.methods().stream()
+                    .filter(method -> method.signature().equals("size()"))
+                    .toList();
+            assertEquals(1, sizes.size());
+            assertEquals(Integer.class, sizes.get(0).resultType());
+        }
+    }
+
+    interface Generic {
+        <T extends Serializable> void put(T value);
+    }
+
+    interface Endless {
+        @SuppressWarnings("rawtypes")
+        CompletableFuture run();
+    }
+
+    @Test
+    void a_method_that_can_not_be_called_is_named_with_what_to_do() {
+        assertEquals(
+                "method " + Repository.class.getName() + ".all(): type java.lang.Object can't be encoded",
+                refusal(Repository.class).split(": use")[0]);
+        assertTrue(refusal(Repository.class)
+                .endsWith("Repository is generic: use an interface that extends it with concrete types"));
+        assertTrue(refusal(Generic.class).contains(".put(java.io.Serializable): type java.io.Serializable can't be"));
+        assertTrue(refusal(Endless.class).contains(".run(): ")
+                && refusal(Endless.class).contains("declare Complet"));
+    }
+
+    private static String refusal(Class<?> type) {
+        return assertThrows(
+                        IllegalArgumentException.class,
+                        () -> new Cluster(1).at(0).proxy(type, "orders"))
+                .getMessage();
+    }
+}

@@ -1,0 +1,135 @@
+package org.consort.service;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.consort.spi.replication.TypeArguments;
+import org.consort.spi.replication.ValueEncoding;
+
+/**
+ * The methods that callers of a service can use: those of its interface and of the interfaces that this extends, each one once. The type variables of
+ * generic interfaces are replaced by the types that they stand for. Thread-safe.
+ */
+public final class ServiceInterface {
+
+    /** Proxies answer these calls themselves. */
+    private static final Set<String> OF_OBJECTS = Arrays.stream(Object.class.getMethods())
+            .map(ServiceInterface::erased)
+            .collect(Collectors.toSet());
+
+    private final Class<?> type;
+    private final Map<String, ServiceMethod> methods = new TreeMap<>();
+
+    /** The signatures of methods, by those that they have without type arguments. Bridge methods have the same. */
+    private final Map<String, String> signatures = new HashMap<>();
+
+    /**
+     * Finds the methods of an interface.
+     *
+     * @throws IllegalArgumentException if the type is not an interface
+     */
+    public ServiceInterface(Class<?> type) {
+        if (!type.isInterface()) {
+            throw new IllegalArgumentException(type.getName() + " is not an interface; callers get proxies of one");
+        }
+        this.type = type;
+        add(type);
+    }
+
+    private void add(Type part) {
+        TypeArguments arguments = TypeArguments.of(part);
+        Class<?> raw = TypeArguments.raw(part);
+        for (Method method : raw.getDeclaredMethods()) {
+            boolean callable = Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers());
+            if (callable && !method.isSynthetic() && !OF_OBJECTS.contains(erased(method))) {
+                add(method, arguments);
+            }
+        }
+        for (Type extended : raw.getGenericInterfaces()) {
+            add(arguments.resolve(extended));
+        }
+    }
+
+    private void add(Method method, TypeArguments arguments) {
+        List<Type> parameters = resolve(method.getGenericParameterTypes(), arguments);
+        String signature = signature(method, parameters);
+        signatures.put(erased(method), signature);
+        Type returned = arguments.resolve(method.getGenericReturnType());
+        ServiceMethod known = methods.get(signature);
+        // An overriding method may return a subtype. Its interface was added first, unless one interface extends both.
+        if (known == null || isSubtype(returned, known.returnType())) {
+            List<Class<?>> exceptions = resolve(method.getGenericExceptionTypes(), arguments).stream()
+                    .<Class<?>>map(TypeArguments::raw)
+                    .toList();
+            methods.put(signature, new ServiceMethod(method, signature, parameters, returned, exceptions));
+        }
+    }
+
+    private static boolean isSubtype(Type type, Type of) {
+        return TypeArguments.raw(type) != TypeArguments.raw(of)
+                && TypeArguments.raw(of).isAssignableFrom(TypeArguments.raw(type));
+    }
+
+    private static List<Type> resolve(Type[] types, TypeArguments arguments) {
+        return Arrays.stream(types).map(arguments::resolve).toList();
+    }
+
+    private static String erased(Method method) {
+        return signature(method, List.of(method.getParameterTypes()));
+    }
+
+    private static String signature(Method method, List<? extends Type> parameters) {
+        return parameters.stream()
+                .map(parameter -> TypeArguments.raw(parameter).getTypeName())
+                .collect(Collectors.joining(",", method.getName() + "(", ")"));
+    }
+
+    /** The methods, in the order of their signatures. */
+    public Collection<ServiceMethod> methods() {
+        return methods.values();
+    }
+
+    /**
+     * The method that a caller has called, perhaps by an interface that this one extends.
+     *
+     * @throws IllegalArgumentException if it is no method of this interface
+     */
+    public ServiceMethod method(Method called) {
+        ServiceMethod method = methods.get(signatures.getOrDefault(erased(called), ""));
+        if (method == null) {
+            throw new IllegalArgumentException(called + " is no method of " + type.getName());
+        }
+        return method;
+    }
+
+    /**
+     * Checks that all parameters and results can be encoded.
+     *
+     * @throws IllegalArgumentException names the first method for which that is not possible, and says what to do
+     */
+    public void check(ValueEncoding encoding) {
+        for (ServiceMethod method : methods.values()) {
+            try {
+                method.parameterTypes().forEach(encoding::check);
+                encoding.check(method.resultType());
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "method " + type.getName() + "." + method.signature() + ": " + e.getMessage() + hint(), e);
+            }
+        }
+    }
+
+    private String hint() {
+        return type.getTypeParameters().length == 0
+                ? ""
+                : ". " + type.getSimpleName() + " is generic: use an interface that extends it with concrete types";
+    }
+}

@@ -1,0 +1,49 @@
+package org.consort.service;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.consort.spi.replication.TypeArguments;
+
+/**
+ * A method of a {@link ServiceInterface}. Its types contain no type variables, but what these stand for in that interface.
+ *
+ * @param method calls the object
+ * @param signature identifies the method in requests, for example {@code add(long,java.lang.String)}
+ * @param parameterTypes the types of the arguments
+ * @param returnType the type that it declares to return
+ * @param exceptionTypes the exceptions that it declares
+ */
+public record ServiceMethod(
+        Method method, String signature, List<Type> parameterTypes, Type returnType, List<Class<?>> exceptionTypes) {
+
+    /** Copies the lists. */
+    public ServiceMethod {
+        parameterTypes = List.copyOf(parameterTypes);
+        exceptionTypes = List.copyOf(exceptionTypes);
+    }
+
+    /** Whether it returns a {@link CompletionStage} or {@link CompletableFuture}, so that calls do not block. */
+    public boolean isAsynchronous() {
+        Class<?> type = TypeArguments.raw(returnType);
+        return CompletionStage.class.isAssignableFrom(type) && type.isAssignableFrom(CompletableFuture.class);
+    }
+
+    /**
+     * The type of the result. For an asynchronous method, the type with which its future completes.
+     *
+     * @throws IllegalArgumentException if the method does not declare that type
+     */
+    public Type resultType() {
+        if (!isAsynchronous()) {
+            return returnType;
+        } else if (returnType instanceof ParameterizedType future) {
+            return future.getActualTypeArguments()[0];
+        }
+        throw new IllegalArgumentException("it does not declare the type with which its future completes: declare "
+                + TypeArguments.raw(returnType).getSimpleName() + "<TYPE>");
+    }
+}
