@@ -15,6 +15,7 @@ import org.consort.ring.RingFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.sim.ByVotes;
 import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.ClusterSim.SeedLists;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
@@ -35,6 +36,10 @@ public enum QuorumRuns implements Runs {
     MINORITY_LOSS(Levels.STRICT, MinorityLossSchedules::inMemory),
     /** The same with logs on disk. */
     DURABLE_MINORITY_LOSS(Levels.DURABLE, MinorityLossSchedules::onDisk),
+    /** Whole nodes with contradictory seed lists, in an adverse environment. */
+    ADVERSE(Levels.CONTRADICTORY_SEEDS, AdverseSchedules::inMemory),
+    /** The same with logs on disk. */
+    DURABLE_ADVERSE(Levels.DURABLE_CONTRADICTORY_SEEDS, AdverseSchedules::onDisk),
     /** Whole nodes that go from the ring to the quorum protocol and back while all else goes wrong. */
     PROTOCOLS(Levels.PROTOCOLS, QuorumRuns::changingProtocols),
     /** The same with two transports, between which the group moves back and forth. */
@@ -86,7 +91,7 @@ public enum QuorumRuns implements Runs {
         static final SimulationLevel STRICT = new SimulationLevel.Whole(plan(left -> false, new QuorumFactory()));
 
         static final SimulationLevel PARTIAL_SEEDS =
-                new SimulationLevel.Whole(plan(SURVIVAL, new QuorumFactory()).withPartialSeeds());
+                new SimulationLevel.Whole(plan(SURVIVAL, new QuorumFactory()).with(SeedLists.PARTIAL));
 
         /** On the ring, a member that says it can't continue is believed: the ring's own runs check more closely. */
         private static final ClusterSim.Plan BOTH = plan(
@@ -115,9 +120,14 @@ public enum QuorumRuns implements Runs {
                 true);
 
         static final SimulationLevel DURABLE = new SimulationLevel.Whole(KEPT);
-        static final SimulationLevel DURABLE_SEEDS = new SimulationLevel.Whole(KEPT.withPartialSeeds());
+        static final SimulationLevel DURABLE_SEEDS = new SimulationLevel.Whole(KEPT.with(SeedLists.PARTIAL));
         static final SimulationLevel DURABLE_TRANSPORTS =
                 new SimulationLevel.Whole(KEPT.alsoOver(TransportMigrationSchedules.OTHER));
+
+        static final SimulationLevel CONTRADICTORY_SEEDS = new SimulationLevel.Whole(
+                plan(left -> false, new QuorumFactory()).with(SeedLists.CONTRADICTORY));
+        static final SimulationLevel DURABLE_CONTRADICTORY_SEEDS =
+                new SimulationLevel.Whole(KEPT.with(SeedLists.CONTRADICTORY));
 
         private static ClusterSim.Plan plan(SurvivalPolicy survival, ProtocolFactory... protocols) {
             return new ClusterSim.Plan(

@@ -12,6 +12,7 @@ import org.consort.ring.RingFactory;
 import org.consort.spi.abstraction.AbstractionFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.ClusterSim.SeedLists;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
@@ -39,6 +40,8 @@ public enum RingRuns implements Runs {
     POWER_LOSS(Levels.PARTIAL_SEEDS, PowerLossSchedules::of),
     /** Whole nodes, of which a minority dies at the worst moment. */
     MINORITY_LOSS(Levels.WHOLE, MinorityLossSchedules::inMemory),
+    /** Whole nodes with contradictory seed lists, in an adverse environment. */
+    ADVERSE(Levels.CONTRADICTORY_SEEDS, AdverseSchedules::inMemory),
     /** Ring machines that are asked for reads. */
     READS(Levels.BARE, seed -> Runs.reading(schedule(seed))),
     /** Whole nodes that read, while their stack is changed and all else goes wrong. */
@@ -62,7 +65,10 @@ public enum RingRuns implements Runs {
                         .alsoOver(TransportMigrationSchedules.OTHER));
 
         static final SimulationLevel PARTIAL_SEEDS = new SimulationLevel.Whole(
-                plan(new ConsistencyChecker.Factory(), new ControlFactory()).withPartialSeeds());
+                plan(new ConsistencyChecker.Factory(), new ControlFactory()).with(SeedLists.PARTIAL));
+
+        static final SimulationLevel CONTRADICTORY_SEEDS =
+                new SimulationLevel.Whole(plan(new ControlFactory()).with(SeedLists.CONTRADICTORY));
 
         private static SimulationLevel whole(AbstractionFactory... models) {
             return new SimulationLevel.Whole(plan(models));

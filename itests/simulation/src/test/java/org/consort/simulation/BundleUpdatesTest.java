@@ -56,6 +56,11 @@ class BundleUpdatesTest {
         RingRuns.REPLACED.pass(1838560412673041L);
     }
 
+    @Test
+    void one_of_two_members_may_leave_after_a_failed_update() {
+        LongStream.of(1841327935320461L, 1841327935320468L, 1841327935320558L).forEach(RingRuns.REPLACED::pass);
+    }
+
     /** What hours of fresh seeds found; the CHANGELOG describes it. */
     @ParameterizedTest
     @ValueSource(

@@ -26,6 +26,7 @@ class ClockSetBackTest {
 
         SimResult result = protocol.equals("ring") ? RingRuns.whole(schedule) : QuorumRuns.whole(schedule);
 
+        result.orThrow("ClockSetBackTest");
         // While messages are sent: at the end of a run, every dead process is proven dead.
         Map<MemberId, Long> delivered = result.history().all(Event.Delivered.class).stream()
                 .filter(event -> event.at().name().equals("b"))

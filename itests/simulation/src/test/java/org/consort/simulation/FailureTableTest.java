@@ -1,63 +1,148 @@
 package org.consort.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.consort.Outcome;
+import org.consort.View;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table in {@code docs/guarantees.md}: how many members may fail at the same time. */
+/** The tables in {@code docs/guarantees.md} and {@code docs/operations.md}: how many members may fail. */
 class FailureTableTest {
 
-    private static final long LOAD_MILLIS = 6_000;
+    private static final int SEEDS = 3;
+    private static final long APART_MILLIS = 2_000;
 
-    /** With a report, processes crash; without one, machines fail. */
-    @ParameterizedTest
-    @CsvSource({
-        "ring, 1, 0, 0", "ring, 2, 1, 0", "ring, 3, 2, 1", "ring, 4, 3, 1", "ring, 5, 4, 2",
-        "quorum, 1, 0, 0", "quorum, 2, 1, 0", "quorum, 3, 1, 1", "quorum, 4, 2, 1", "quorum, 5, 2, 2"
-    })
-    void so_many_members_may_fail_at_the_same_time(String protocol, int members, int withReport, int without) {
-        for (int failing = 1; failing < members; failing++) {
-            for (long seed = 1; seed <= 5; seed++) {
-                String which = failing + " of " + members + ", seed " + seed;
-                assertEquals(
-                        failing <= withReport,
-                        continues(protocol, Schedule.quiet(seed, members), failing, true),
-                        which + " crash");
-                assertEquals(
-                        failing <= without,
-                        continues(protocol, Schedule.quiet(seed, members), failing, false),
-                        which + " lose power");
-            }
+    /** How members fail. With a report, processes crash; without one, machines fail. */
+    private enum Failure {
+        REPORTED(true, 0),
+        SILENT(false, 0),
+        REPORTED_ONE_BY_ONE(true, APART_MILLIS),
+        SILENT_ONE_BY_ONE(false, APART_MILLIS);
+
+        final boolean isReported;
+        final long apartMillis;
+
+        Failure(boolean isReported, long apartMillis) {
+            this.isReported = isReported;
+            this.apartMillis = apartMillis;
         }
     }
 
-    private static boolean continues(String protocol, Schedule quiet, int failing, boolean report) {
-        int members = quiet.members();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void the_documented_number_of_members_may_fail_at_the_same_time(int members) throws IOException {
+        List<Integer> row = row("guarantees.md", members);
+
+        assertTolerates(row.get(0), members, Failure.REPORTED, RingRuns::whole);
+        assertTolerates(row.get(1), members, Failure.SILENT, RingRuns::whole);
+        assertTolerates(row.get(2), members, Failure.REPORTED, QuorumRuns::whole);
+        assertTolerates(row.get(3), members, Failure.SILENT, QuorumRuns::whole);
+        assertTolerates(row.get(4), members, Failure.REPORTED, QuorumRuns::kept);
+        assertTolerates(row.get(4), members, Failure.SILENT, QuorumRuns::kept);
+        assertEquals(List.of(row.get(1), row.get(0), row.get(2), row.get(4)), row("operations.md", members));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5})
+    void members_may_fail_one_by_one_until_one_is_left_or_two_without_reports(int members) {
+        for (Function<Schedule, SimResult> stack :
+                List.<Function<Schedule, SimResult>>of(RingRuns::whole, QuorumRuns::whole)) {
+            assertTolerates(members - 1, members, Failure.REPORTED_ONE_BY_ONE, stack);
+            assertTolerates(members - 2, members, Failure.SILENT_ONE_BY_ONE, stack);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5})
+    void the_last_survivor_continues_without_reports(int members) {
+        assertTolerates(
+                members - 1,
+                members,
+                Failure.SILENT,
+                schedule -> RingRuns.whole(schedule.policy(View.Policy.LAST_SURVIVOR)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void as_many_members_as_the_resilience_may_fail(int resilience) {
+        Map<String, String> settings = Map.of("resilience", String.valueOf(resilience));
+        assertTolerates(
+                resilience,
+                2 * resilience + 1,
+                Failure.REPORTED,
+                schedule -> RingRuns.whole(schedule.settings(settings)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void all_machines_of_a_durable_group_may_lose_power(int members) {
+        SimResult result = QuorumRuns.kept(
+                Schedule.quiet(1, members).faults(new Schedule.Timed(300, new Fault.KillAll(true, 50))));
+
+        result.orThrow("FailureTableTest");
+        assertEquals(members, result.history().all(Event.Stood.class).size());
+    }
+
+    /** The numbers in the row for a group of this size. */
+    private static List<Integer> row(String document, int members) throws IOException {
+        return Files.readAllLines(Path.of("..", "..", "docs", document)).stream()
+                .filter(line -> line.matches("\\| " + members + " \\| \\d.*"))
+                .flatMap(line -> Pattern.compile("\\d+").matcher(line).results().skip(1))
+                .map(number -> Integer.valueOf(number.group()))
+                .toList();
+    }
+
+    /** The group continues after this many failures, and blocks after one more. */
+    private static void assertTolerates(int failing, int members, Failure how, Function<Schedule, SimResult> stack) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            Schedule quiet = Schedule.quiet(seed, members);
+            String which = failing + " of " + members + ", " + how + ", seed " + seed;
+            assertTrue(continues(stack, quiet, failing, how), which);
+            assertFalse(failing + 1 < members && continues(stack, quiet, failing + 1, how), "more than " + which);
+        }
+    }
+
+    private static boolean continues(Function<Schedule, SimResult> stack, Schedule quiet, int failing, Failure how) {
         List<Schedule.Timed> faults = new ArrayList<>();
         for (int i = 0; i < failing; i++) {
-            String who = RandomSchedules.name((int) (quiet.seed() + i) % members);
-            Fault fault =
-                    report ? new Fault.Crash(who, true, -1) : new Fault.Kill(who, true, Fault.DiskFate.KEPT, 60_000);
-            faults.add(new Schedule.Timed(1_000, fault));
+            String who = RandomSchedules.name((int) (quiet.seed() + i) % quiet.members());
+            faults.add(new Schedule.Timed(
+                    1_000 + i * how.apartMillis, new Fault.Kill(who, !how.isReported, Fault.DiskFate.KEPT, -1)));
         }
-        Schedule schedule =
-                quiet.load(new Schedule.Load(LOAD_MILLIS, 20_000, 100, 1)).alsoFaults(faults);
+        Schedule.Load load = new Schedule.Load(5_000 + failing * how.apartMillis, 20_000, 100, 1);
 
-        SimResult result = protocol.equals("ring") ? RingRuns.whole(schedule) : QuorumRuns.whole(schedule);
+        SimResult result = stack.apply(quiet.load(load).alsoFaults(faults));
 
-        // Each member submits 50 messages a second: for one second, all do.
-        String last = RandomSchedules.name((int) (quiet.seed() + members - 1) % members);
-        long delivered = result.history().all(Event.Delivered.class).stream()
-                .filter(event -> event.at().name().equals(last))
-                .count();
-        return delivered > 50L * members + 120;
+        result.orThrow("FailureTableTest");
+        // Each active member submits 50 messages a second. The nodes return only after the last submission.
+        long answered = 0;
+        long answeredUnderLoad = 0;
+        for (Event event : result.history().events()) {
+            if (event instanceof Event.Ended ended && ended.how() == Event.How.CRASHED) {
+                answered = 0;
+                answeredUnderLoad = 0;
+            } else if (event instanceof Event.Settled settled && settled.outcome() instanceof Outcome.Acknowledged) {
+                answered++;
+            } else if (event instanceof Event.Submitted) {
+                answeredUnderLoad = answered;
+            }
+        }
+        return answeredUnderLoad > 50;
     }
 }

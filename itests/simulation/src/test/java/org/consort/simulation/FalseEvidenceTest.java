@@ -14,14 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Something between the nodes refuses connections for a while, so that both sides take the other for proven dead. When it
- * stops, the two sides notice each other and become one group again.
+ * Something between the nodes refuses connections for a while, so that each side finds the other's ports closed. At most one side continues, and
+ * afterwards they are one group again.
  */
 class FalseEvidenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring", "quorum"})
-    void two_sides_that_took_each_other_for_dead_become_one_group_again(String protocol) {
+    void closed_ports_do_not_create_a_second_history(String protocol) {
         int nodes = protocol.equals("ring") ? 3 : 2;
         List<Schedule.Timed> faults = new ArrayList<>();
         faults.add(new Schedule.Timed(500, new Fault.Split(Set.of("a"), 600)));
@@ -36,9 +36,11 @@ class FalseEvidenceTest {
 
         SimResult result = protocol.equals("ring") ? RingRuns.whole(schedule) : QuorumRuns.whole(schedule);
 
-        List<Event.Stood> unsettled = result.history().all(Event.Stood.class).stream()
-                .filter(end -> end.rest() != Event.Rest.SETTLED)
-                .toList();
-        assertEquals(List.of(), unsettled);
+        result.orThrow("FalseEvidenceTest");
+        assertEquals(
+                nodes,
+                result.history().all(Event.Stood.class).stream()
+                        .filter(end -> end.rest() == Event.Rest.SETTLED)
+                        .count());
     }
 }

@@ -3,12 +3,16 @@ package org.consort.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.consort.View;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GracefulLeaveTest {
 
@@ -23,6 +27,29 @@ class GracefulLeaveTest {
                 assertEquals(
                         1, lastView(result, leaver.equals("b") ? "a" : "b").size(), leaver + " leaves, seed " + seed);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 1", "2, 20, 1", "3, 0, 2"})
+    void the_others_continue_when_half_of_forty_members_leave_at_once(long seed, int first, int step) {
+        List<String> leavers = IntStream.range(0, 20)
+                .mapToObj(i -> RandomSchedules.name(first + i * step))
+                .toList();
+        Schedule schedule = Schedule.quiet(seed, 40)
+                .load(new Schedule.Load(300, 100_000, 100, 1))
+                .alsoFaults(leavers.stream()
+                        .map(name -> new Schedule.Timed(100, new Fault.Leave(name)))
+                        .toList());
+
+        SimResult result = QuorumRuns.whole(schedule);
+
+        result.orThrow("seed " + seed);
+        List<Event.Stood> others = result.history().all(Event.Stood.class);
+        assertEquals(20, others.size());
+        for (Event.Stood other : others) {
+            assertEquals(Event.Rest.SETTLED, other.rest(), other.how());
+            assertEquals(20, lastView(result, other.at().name()).size());
         }
     }
 

@@ -60,4 +60,15 @@ class MinorityLossTest {
         Seeds.passFresh("quorum MINORITY_LOSS", QuorumRuns.MINORITY_LOSS, count);
         Seeds.passFresh("quorum DURABLE_MINORITY_LOSS", QuorumRuns.DURABLE_MINORITY_LOSS, count);
     }
+
+    static Stream<Runs> adverse() {
+        return Stream.of(RingRuns.ADVERSE, QuorumRuns.ADVERSE, QuorumRuns.DURABLE_ADVERSE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("adverse")
+    void a_group_continues_in_an_adverse_environment(Runs runs) {
+        Seeds.passChunk(runs, 0);
+        Seeds.passFresh(runs.getClass().getSimpleName() + " " + runs, runs, Long.getLong("consort.fresh", 200) / 10);
+    }
 }

@@ -113,7 +113,7 @@ final class NotesClient {
         ServiceInfo info = services.list().get(service);
         return carried.containsKey(service)
                 && info != null
-                && info.carriers().contains(new ServiceInfo.Carrier(self, ServiceInfo.Role.LIVE));
+                && info.carriers().contains(new ServiceInfo.Carrier(self, ServiceInfo.Role.LIVE, Map.of()));
     }
 
     /** Compares what this node's object has in common with the page: the object may be ahead of the log, or behind it. */

@@ -1,14 +1,19 @@
 package org.consort.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.NetworkConditions;
 import org.consort.testkit.sim.ProtocolSim;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.TestedProtocol;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,5 +42,28 @@ class SlowNetworkTest {
                         .orThrow(protocol.type() + " with " + delay + " ms, seed " + seed);
             }
         }
+    }
+
+    /** The joiner has applied all that has arrived, so only its sponsor can see that it is behind. */
+    @Test
+    void a_joiner_is_not_admitted_while_the_group_writes_faster_than_its_link() {
+        Schedule schedule = Schedule.quiet(1, 3)
+                .load(new Schedule.Load(2_000, 1_000, 100, 1))
+                .faults(
+                        new Schedule.Timed(0, new Fault.Throttle("d", 20_000, 60_000)),
+                        new Schedule.Timed(100, new Fault.Join("d")));
+
+        SimResult result = RingRuns.whole(schedule);
+
+        result.orThrow("SlowNetworkTest");
+        List<Event> events = result.history().events();
+        List<Event.Submitted> load = result.history().all(Event.Submitted.class);
+        List<Event> underLoad = events.subList(0, events.indexOf(load.get(load.size() - 1)));
+        assertTrue(underLoad.stream()
+                .anyMatch(event ->
+                        event instanceof Event.Adopted && event.at().name().equals("d")));
+        assertTrue(underLoad.stream()
+                .noneMatch(event ->
+                        event instanceof Event.Installed next && next.view().size() == 4));
     }
 }

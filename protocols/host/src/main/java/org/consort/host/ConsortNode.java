@@ -25,6 +25,7 @@ import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.JvmEnvironment;
 import org.consort.host.security.GroupSecurity;
 import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
 /** A node: takes part in groups, each under its own name, over shared transports. Thread-safe. */
@@ -73,22 +74,36 @@ public final class ConsortNode implements Node {
             if (groups.containsKey(group.name())) {
                 throw new IllegalStateException("node " + name() + " already takes part in group " + group.name());
             }
-            List<AbstractionFactory> models = models(group, own);
-            HostSettings checked = HostSettings.of(group, prefixes(models));
-            GroupStartup.checkProtocol(group, checked, modules);
-            GroupCounters counters = new GroupCounters();
-            GroupSecurity security = GroupSecurity.read(
-                    group.name(), name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
-            Transport transport = modules.transport(group.transport());
-            security.refusal(security.configured(group.transport()), transport).ifPresent(why -> {
-                throw new IllegalArgumentException("group " + group.name() + ": " + why);
-            });
-            Request request = new Request(group, checked, models, new Protection(counters, security));
+            Request request = request(group, own);
             hosted = new HostedGroup(name(), g -> around(g, request), this::left);
             groups.put(group.name(), hosted);
         }
         hosted.begin();
         return hosted;
+    }
+
+    /**
+     * Checks settings as {@link #join} does, without joining. Models check their own settings only when they are created.
+     *
+     * @throws IllegalArgumentException if they are invalid, or name a module that is not installed
+     */
+    public void validate(GroupSettings group) {
+        var unused = request(group);
+    }
+
+    private Request request(GroupSettings group, AbstractionFactory... own) {
+        ProtocolFactory protocol = GroupStartup.protocol(group, modules);
+        List<AbstractionFactory> models = models(group, own);
+        HostSettings checked = HostSettings.of(group, prefixes(models));
+        GroupStartup.checkProtocol(group, checked, protocol);
+        GroupCounters counters = new GroupCounters();
+        GroupSecurity security =
+                GroupSecurity.read(group.name(), name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
+        Transport transport = modules.transport(group.transport());
+        security.refusal(security.configured(group.transport()), transport).ifPresent(why -> {
+            throw new IllegalArgumentException("group " + group.name() + ": " + why);
+        });
+        return new Request(group, checked, models, new Protection(counters, security));
     }
 
     /** A request to join a group, with the group's checked settings and its models. */
@@ -224,6 +239,12 @@ public final class ConsortNode implements Node {
         return group instanceof HostedGroup hosted && hosted.hasLastCopy();
     }
 
+    /** Whether this node's member is leaving by itself, to join again with the group's state. Group's thread. */
+    public static boolean isLeavingToRejoin(Group group) {
+        return group instanceof HostedGroup hosted
+                && hosted.local().filter(member -> member.ejection.isUnderWay()).isPresent();
+    }
+
     /**
      * Announces to the members of all groups that this node will be silent on purpose, for at most {@code mostNanos}. They don't suspect it
      * meanwhile, up to their {@code pause.limit.ms}.
@@ -240,14 +261,27 @@ public final class ConsortNode implements Node {
     public void close() {
         List<CompletableFuture<Void>> leaving = new ArrayList<>();
         long limitNanos = CLOSE_NANOS;
+        boolean isInCallback = false;
         synchronized (groups) {
             closed = true;
             for (HostedGroup group : groups.values()) {
+                isInCallback |= group.isInCallback();
                 leaving.add(group.leave());
                 limitNanos = Math.max(limitNanos, group.leaveLimitNanos() + CLOSE_NANOS / 5);
             }
         }
-        environment.await(CompletableFuture.allOf(leaving.toArray(new CompletableFuture<?>[0])), limitNanos);
+        CompletableFuture<Void> all = CompletableFuture.allOf(leaving.toArray(new CompletableFuture<?>[0]));
+        if (isInCallback) {
+            // The group is left only after this callback.
+            long limit = limitNanos;
+            environment.idly(0, () -> close(all, limit));
+        } else {
+            close(all, limitNanos);
+        }
+    }
+
+    private void close(CompletableFuture<Void> left, long limitNanos) {
+        environment.await(left, limitNanos);
         modules.close();
         if (environment instanceof JvmEnvironment own) {
             own.close();

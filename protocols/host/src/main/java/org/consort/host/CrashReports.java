@@ -135,7 +135,7 @@ final class CrashReports {
                 before,
                 last.report().number(),
                 last.addresses());
-        local.host.group().notes.ended(last.report());
+        local.host.group().notes.endedOnDisk(last.report());
         if (!local.self.succeeds(before)) {
             local.host.group().exceed(before.incarnation());
             local.finish(LocalMember.End.RENEWED, "the clock of this node was set back since its last start");

@@ -149,7 +149,10 @@ final class Discovery {
         if (Files.size(file) > FILE_LIMIT_BYTES) {
             throw new IOException("the file is larger than " + FILE_LIMIT_BYTES + " bytes");
         }
-        return Files.readAllLines(file, StandardCharsets.UTF_8).stream()
+        // Editors may add a byte order mark, or save comments in another encoding.
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .replaceFirst("^\ufeff", "")
+                .lines()
                 .map(line -> line.replaceFirst("#.*", "").trim())
                 .filter(line -> !line.isEmpty())
                 .toList();

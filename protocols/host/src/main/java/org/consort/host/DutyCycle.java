@@ -252,7 +252,7 @@ final class DutyCycle {
             local.transportUpdate.tick();
             local.remainingCopies.tick(now);
             local.pauses.tick(now);
-            local.stragglerWarning.tick(now);
+            local.orderingWatchdog.tick(now);
             local.leave.tick(now);
         }
         if (local.phase() == Phase.MEMBER) {

@@ -41,6 +41,8 @@ final class ForcedStackChange {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForcedStackChange.class);
 
+    private static final String NOTHING_ORDERED = "nothing is ordered although submissions wait";
+
     /** A forced change that was requested at this member. */
     private static final class Task {
         final long token;
@@ -54,6 +56,8 @@ final class ForcedStackChange {
         final List<MemberId> asked = new ArrayList<>();
         Optional<MemberId> chosen = Optional.empty();
         long untilNanos;
+        /** Whether the members were told that submissions wait somewhere, and nothing is ordered. */
+        boolean submissionsWait;
 
         Task(long token, Stack stack, boolean insists, boolean isAutomatic, CompletableFuture<StackOutcome> outcome) {
             this.token = token;
@@ -116,7 +120,9 @@ final class ForcedStackChange {
     private void ask(Task begun) {
         begun.untilNanos = local.now() + timeoutNanos();
         task = begun;
-        FrameWriter ask = new ForceFrame.Ask(begun.token, local.view().line(), begun.stack).write(new FrameWriter());
+        begun.submissionsWait |= local.orderingWatchdog.hasStopped(local.now());
+        FrameWriter ask = new ForceFrame.Ask(begun.token, local.view().line(), begun.submissionsWait, begun.stack)
+                .write(new FrameWriter());
         for (Peer peer : local.peers.all()) {
             boolean asks = peer.member || local.recovery.isSeeking();
             if (asks && peer.outUp && !peer.crashed) {
@@ -135,8 +141,11 @@ final class ForcedStackChange {
 
     /** Why the group can't order anything; empty if it can. */
     private String wedged() {
-        return local.recovery.isSeeking()
-                ? "it is recovered from its members' logs, and too few of them have returned"
+        if (local.recovery.isSeeking()) {
+            return "it is recovered from its members' logs, and too few of them have returned";
+        }
+        return local.membership.stalled().isEmpty() && local.orderingWatchdog.hasStopped(local.now())
+                ? NOTHING_ORDERED
                 : local.membership.stalled();
     }
 
@@ -153,16 +162,31 @@ final class ForcedStackChange {
         }
         Task now = task;
         if (frame instanceof ForceFrame.Ask ask && ask.line() == local.view().line()) {
+            if (ask.hasStopped()) {
+                local.orderingWatchdog.waitElsewhere(local.now());
+            }
             send(from.id, offer(ask.token(), ask.stack(), from.id));
         } else if (frame instanceof Go go && go.line() == local.view().line()) {
             send(from.id, seal(go, from.id));
         } else if (now == null || now.token != frame.token()) {
             LOG.debug("group={} from={} a message about a forced change that is over here", local.name(), from.id);
         } else if (frame instanceof Offer offer) {
-            now.offers.put(from.id, offer);
-            choose(now);
+            offered(now, from.id, offer);
         } else if (frame instanceof Done done) {
             conclude(now, done);
+        }
+    }
+
+    private void offered(Task now, MemberId from, Offer offer) {
+        if (offer.wedged().equals(NOTHING_ORDERED) && !now.submissionsWait && now.chosen.isEmpty()) {
+            // Members without submissions can't notice that. They judge again, now that it is known.
+            local.orderingWatchdog.waitElsewhere(local.now());
+            Task again = new Task(now.token + 1, now.stack, now.insists, now.isAutomatic, now.outcome);
+            again.submissionsWait = true;
+            ask(again);
+        } else {
+            now.offers.put(from, offer);
+            choose(now);
         }
     }
 

@@ -25,15 +25,24 @@ final class GroupStartup {
     private GroupStartup() {}
 
     /**
+     * Finds the configured protocol. Without it, its settings would seem to be unknown.
+     *
+     * @throws IllegalArgumentException if it is not installed
+     */
+    static ProtocolFactory protocol(GroupSettings asked, ModuleRegistry modules) {
+        return modules.protocol(asked.protocol())
+                .orElseThrow(() -> new IllegalArgumentException("group " + asked.name() + ": there is no protocol '"
+                        + asked.protocol() + "'; installed are " + modules.protocolTypes()
+                        + ". If the name is right, its module is missing"));
+    }
+
+    /**
      * Checks that this node could found the group, so that a typing error is found now, and not when all other nodes
      * are down.
      *
-     * @throws IllegalArgumentException if the protocol is not installed, or refuses its settings
+     * @throws IllegalArgumentException if the protocol refuses its settings
      */
-    static void checkProtocol(GroupSettings asked, HostSettings checked, ModuleRegistry modules) {
-        ProtocolFactory factory = modules.protocol(asked.protocol())
-                .orElseThrow(() -> new IllegalArgumentException("group " + asked.name() + ": there is no protocol '"
-                        + asked.protocol() + "'; installed are " + modules.protocolTypes()));
+    static void checkProtocol(GroupSettings asked, HostSettings checked, ProtocolFactory factory) {
         Member founder = new Member(0, new MemberId("founder", 1), Map.of(), Map.of());
         factory.validate(
                 protocolSettings(asked),

@@ -61,8 +61,8 @@ final class HostedGroup implements Group {
     private final BundleUpdates updates;
     private final Listeners listeners = new Listeners();
     private final Consumer<HostedGroup> whenLeft;
-    private final CompletableFuture<View> joined = new CompletableFuture<>();
-    private final CompletableFuture<Void> left = new CompletableFuture<>();
+    private final CompletableFuture<View> joined;
+    private final CompletableFuture<Void> left;
     private volatile Status status = new Status(State.JOINING, "the node has only begun to look for the group");
     private volatile MemberId self;
     private long latestKnown;
@@ -71,12 +71,15 @@ final class HostedGroup implements Group {
     private volatile long epoch;
     private volatile Stack stack;
     private volatile String transport;
-    private final StackRequests stackRequests =
-            new StackRequests(this::why, task -> callbacks().execute(task));
+    private final StackRequests stackRequests = new StackRequests(
+            this::why, task -> callbacks().execute(task), () -> callbacks().future());
     private volatile boolean leaving;
     private volatile List<String> seeds;
     final RecoveryNotes notes = new RecoveryNotes();
     final RetainedState retained;
+    /** Sponsors count exclusions too, but they can't always tell one from a voluntary leave. Group's thread. */
+    final RejoinBackoff exclusions;
+
     private volatile Map<String, String> protocolStatistics = Map.of();
     final BlockedClock blocked;
 
@@ -94,6 +97,9 @@ final class HostedGroup implements Group {
         this.self = nextIdentity(0);
         long firstWait = host.settings().timing().backoffNanos();
         this.ejections = new RejoinBackoff(firstWait, LONGEST_WAIT_FACTOR * firstWait);
+        this.exclusions = new RejoinBackoff(firstWait, LONGEST_WAIT_FACTOR * firstWait);
+        this.joined = callbacks().future();
+        this.left = callbacks().future();
         this.transport = host.path();
         this.seeds = host.asked().seeds();
         this.stack = GroupStartup.stack(host);
@@ -106,6 +112,9 @@ final class HostedGroup implements Group {
         host.modules()
                 .protocol(host.asked().protocol())
                 .ifPresent(factory -> JvmWarmup.load(factory, host.environment()));
+        if (JoinReminder.isNeeded()) {
+            new JoinReminder(this, host.environment(), System.err).begin();
+        }
         openMember(List.of());
     }
 
@@ -247,8 +256,13 @@ final class HostedGroup implements Group {
         local = null;
         stackRequests.giveUp(why);
         switch (end) {
-            case LEFT, FAILED -> end(why);
-            case EXCLUDED, DIVERGED, RENEWED, MOVED -> rejoin(why, learned, 0);
+            case LEFT -> end(why);
+            case FAILED -> end(why + ". This node stays out of the group until it is restarted, or joins again");
+            case EXCLUDED -> {
+                exclusions.fell(nodeName, nowNanos);
+                rejoin(why, learned, 0);
+            }
+            case DIVERGED, RENEWED, MOVED -> rejoin(why, learned, 0);
             case EJECTED -> {
                 ejections.fell(nodeName, nowNanos);
                 rejoin(why, learned, ejections.waitNanos(nodeName, nowNanos));
@@ -283,11 +297,14 @@ final class HostedGroup implements Group {
         state(State.LEFT, why);
         retained.discard();
         whenLeft.accept(this);
-        callbacks().execute(() -> {
-            joined.completeExceptionally(new IllegalStateException("group " + name() + ": " + why));
-            left.complete(null);
-            host.executors().close();
-        });
+        // Another node with this name can open the files when the last one is written.
+        host.executors()
+                .storage()
+                .execute(() -> callbacks().execute(() -> {
+                    joined.completeExceptionally(new IllegalStateException("group " + name() + ": " + why));
+                    left.complete(null);
+                    host.executors().close();
+                }));
     }
 
     /** Where this node looks for the group, and for others of the same name. */
@@ -330,6 +347,11 @@ final class HostedGroup implements Group {
 
     private Callbacks callbacks() {
         return host.executors().callbacks();
+    }
+
+    /** Whether a callback of this group calls this method. */
+    boolean isInCallback() {
+        return callbacks().isCurrentThread();
     }
 
     Listeners listeners() {
@@ -426,7 +448,7 @@ final class HostedGroup implements Group {
     @Override
     public Registration listen(GroupListener listener) {
         Registration registration = listeners.add(listener);
-        callbacks().execute(() -> listeners.catchUp(listener));
+        callbacks().complete(() -> listeners.catchUp(listener));
         return registration;
     }
 

@@ -2,6 +2,7 @@ package org.consort.host;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ final class Joiner {
 
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
     private static final int SLOWEST_FACTOR = 8;
+    private static final int LEVEL_PAUSE_FACTOR = 25;
     private static final int QUICK_ROUNDS = 40;
 
     final Discovery discovery;
@@ -52,6 +54,10 @@ final class Joiner {
     private long roundUntilNanos;
     private int rounds;
     private Optional<String> denied = Optional.empty();
+    private int stalls;
+    /** Sponsors whose transfers made no progress. They are asked again only after a round without another sponsor. */
+    private final Set<MemberId> stalledSponsors = new HashSet<>();
+
     private boolean inRound;
     private boolean restoring;
     private Optional<ForceRequest> forced = Optional.empty();
@@ -107,7 +113,9 @@ final class Joiner {
     void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
         String seedAddress = path.address(address).seenFrom(local.paths.main().transport);
         seeds.at(seedAddress).ifPresent(seed -> {
-            if (seed.status == Status.OPEN) {
+            if (seed.status == Status.OPEN && stalledSponsors.contains(id)) {
+                seed.stands(Status.TURNED_AWAY, "the state transfer from " + id + " made no progress");
+            } else if (seed.status == Status.OPEN) {
                 seed.id = Optional.of(id);
                 seed.stands(Status.FOUND, id + " was found there");
                 // A group admits joiners only on the network path that it runs on. A node that was met there is not
@@ -131,12 +139,15 @@ final class Joiner {
 
     /**
      * Nobody was met on this network path, and a node denied this one: the next incarnation tries the next security level that this node
-     * has the keys for.
+     * has the keys for. Each level gets its turn only now and then, since the keys may be wrong.
      */
     private void tryOtherLevel() {
         Optional<String> next = local.host.security().nextAfter(local.paths.main().transport);
-        if (denied.isPresent() && next.isPresent() && !local.recovery.hasLog()) {
-            local.redirect.to(next.get(), "denied: " + denied.get());
+        if (denied.isPresent()
+                && next.isPresent()
+                && !local.recovery.hasLog()
+                && local.host.group().notes.mayTry(next.get(), local.now(), LEVEL_PAUSE_FACTOR * retryNanos)) {
+            local.redirect.to(next.get(), "another node denies this one: " + denied.get());
         }
         denied = Optional.empty();
     }
@@ -331,6 +342,7 @@ final class Joiner {
             return;
         }
         inRound = false;
+        stalledSponsors.clear();
         if (forced.filter(request -> rounds >= request.round()).isPresent()) {
             force(forced.get());
             return;
@@ -471,7 +483,7 @@ final class Joiner {
         }
         if (local.host.group().notes.isForgetful()) {
             return "this node can't read in which view of the group it was last (CONSORT-H410), so it does not know who may have the group's state: it waits for"
-                    + " members, and founds no group. If no other node has the state, set found=always at this node; the group then begins anew";
+                    + " members, and founds no group" + seeds.lastResort("no other node has the state");
         }
         if (!local.host.group().notes.isOnlySetAside()) {
             return "";
@@ -520,6 +532,18 @@ final class Joiner {
     /** Short at first, when all nodes of a group start together; longer while nobody answers. */
     private long pauseNanos() {
         return rounds <= QUICK_ROUNDS ? retryNanos / 10 : retryNanos * Math.min(SLOWEST_FACTOR, rounds / QUICK_ROUNDS);
+    }
+
+    /** The transfer from this sponsor makes no progress. The next round tries the other members. */
+    void stalled(MemberId sponsor, boolean spent) {
+        stalls++;
+        stalledSponsors.add(sponsor);
+        restart("the state transfer from " + sponsor + " made no progress", spent);
+    }
+
+    /** How many transfers were restarted because they made no progress. */
+    int stalls() {
+        return stalls;
     }
 
     /** Joining failed with this sponsor. The next round finds another one, or the same one again. */

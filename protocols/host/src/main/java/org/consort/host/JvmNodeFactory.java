@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
+import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.host.modules.HostModules;
+import org.consort.host.modules.ModuleRegistry;
+import org.consort.host.modules.StaticModuleRegistry;
 import org.consort.host.runtime.JvmEnvironment;
 import org.consort.host.runtime.PrivateDirectory;
 import org.consort.spi.NodeFactory;
@@ -28,6 +32,21 @@ public final class JvmNodeFactory implements NodeFactory {
         Path directory = configured != null ? Path.of(configured) : temporaryDirectory();
         Path data = directory.resolve(settings.name());
         return ConsortNode.open(settings, modules, new JvmEnvironment(settings.name(), data, configured != null));
+    }
+
+    /**
+     * Checks a group's settings against the modules on the class path. Starts nothing.
+     *
+     * @throws IllegalArgumentException if a node would refuse them
+     */
+    public static void check(GroupSettings group) {
+        ModuleRegistry modules = new StaticModuleRegistry(
+                new NodeSettings("check", Map.of(), Map.of()),
+                new HostModules(List.of(), load(ProtocolFactory.class), load(AbstractionFactory.class)));
+        ProtocolFactory protocol = GroupStartup.protocol(group, modules);
+        List<String> prefixes = new ArrayList<>(modules.protocolTypes());
+        modules.abstractions().forEach(model -> prefixes.add(model.name()));
+        GroupStartup.checkProtocol(group, HostSettings.of(group, prefixes), protocol);
     }
 
     /** A directory that only this user can change. Everybody can create one of this name. */

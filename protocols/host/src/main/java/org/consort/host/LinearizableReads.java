@@ -55,7 +55,7 @@ final class LinearizableReads {
 
     /** The same for users, answered on the callback thread. A rejection may be immediate. */
     CompletableFuture<Outcome> point() {
-        CompletableFuture<Outcome> future = new CompletableFuture<>();
+        CompletableFuture<Outcome> future = local.host.executors().callbacks().future();
         ask(outcome -> {
             if (outcome instanceof Rejected) {
                 future.complete(outcome);

@@ -107,7 +107,7 @@ final class LocalMember {
     final TransportRedirect redirect;
     final LinearizableReads reads;
     final PauseMeter pauses;
-    final StragglerWarning stragglerWarning;
+    final OrderingWatchdog orderingWatchdog;
     final EpochCleanup cleanup = new EpochCleanup(this);
     final MemberStatistics statistics = new MemberStatistics(this);
     final Membership membership;
@@ -135,7 +135,7 @@ final class LocalMember {
         this.paths = new NetworkPaths(this, path);
         this.sender = new FrameSender(peers, timing.suspicionNanos());
         this.pauses = new PauseMeter(name(), this::countPause);
-        this.stragglerWarning = new StragglerWarning(this);
+        this.orderingWatchdog = new OrderingWatchdog(this);
         this.membership = new Membership(this, settings);
         this.storage = new LogStorage(this);
         this.missing = new MissingMembers(this);
@@ -288,7 +288,7 @@ final class LocalMember {
     void guarded(String what, Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             LOG.error("CONSORT-H104 group={} member={} {} failed", name(), self, what, e);
             if (executor.isCurrent()) {
                 finish(End.FAILED, what + " failed: " + e);
@@ -365,7 +365,7 @@ final class LocalMember {
         if (phase == Phase.JOINING && !recovery.hasLog() && executor.isCurrent()) {
             crashReports.announceGivingUp();
         }
-        boolean hasLeft = phase == Phase.MEMBER && leaves(end);
+        boolean hasLeft = phase == Phase.MEMBER && leaves(end, why);
         phase = Phase.OVER;
         LOG.info("group={} member={} ends={} why=\"{}\"", name(), self, end, why);
         host.executors().callbacks().execute(submissions.close(why));
@@ -378,7 +378,7 @@ final class LocalMember {
             try {
                 models.stop();
                 modelUpdates.close();
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 LOG.error("CONSORT-H105 group={} member={} a model can't stop", name(), self, e);
             } finally {
                 host.group().ended(end, why, addresses, now);
@@ -397,7 +397,10 @@ final class LocalMember {
      * Tells the others that this member ends, unless they know, and remembers who they are. Returns true if this member has left the group, and nobody
      * waits for it.
      */
-    private boolean leaves(End end) {
+    private boolean leaves(End end, String why) {
+        if (end == End.FAILED) {
+            statistics.tellFailure(why);
+        }
         boolean agreed = membership.excluded().isPresent() || view().size() == 1;
         crashReports.announceEnd(agreed);
         if (end == End.LEFT && agreed) {
@@ -412,7 +415,7 @@ final class LocalMember {
     private void closeParts(String why) {
         joiner.close();
         sponsor.close();
-        stackChange.close(why);
+        stackChange.giveUp(why);
         reads.close(why);
         forcedChange.close();
         dutyCycle.close();

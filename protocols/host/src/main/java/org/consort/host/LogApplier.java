@@ -204,7 +204,7 @@ final class LogApplier {
         entry.from(origin, local, epoch);
         try {
             all(block, firstIndex, known, delivery);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             callbacks.execute(() -> delivery.unknown("this member failed while it applied the entry: " + e));
             throw e;
         }

@@ -49,6 +49,13 @@ final class LogCompactor {
         this.epochLog = epochLog;
         this.machine = machine;
         this.continues = continues;
+        reserveSpace(0);
+    }
+
+    /** Nothing is deleted until the log has reached its limit and another snapshot is on disk. */
+    private void reserveSpace(long snapshotBytes) {
+        long bytes = local.host.settings().bounds().storageLogBytes() + snapshotBytes;
+        local.host.environment().dataDirectory().reserve(local.name(), bytes);
     }
 
     EpochLog epochLog() {
@@ -104,8 +111,8 @@ final class LogCompactor {
         SnapshotFile file = new SnapshotFile(disk, epochLog.number(), epochLog.generation());
         local.host.executors().transfer().execute(() -> {
             try {
-                file.write(continues, taken::writeTo);
-                local.host.executors().storage().execute(() -> publish(file));
+                long bytes = file.write(continues, taken::writeTo);
+                local.host.executors().storage().execute(() -> publish(file, bytes));
             } catch (IOException | RuntimeException | Error e) {
                 // Perhaps writing never began, and nothing has released the snapshot.
                 taken.discard();
@@ -115,23 +122,24 @@ final class LogCompactor {
     }
 
     /** Storage executor. */
-    private void publish(SnapshotFile file) {
+    private void publish(SnapshotFile file, long bytes) {
         try {
             file.publish();
             LogRecovery.dropGenerationsBefore(disk, file.epochLog(), file.generation());
             if (!continues) {
                 LogRecovery.dropEpochLogsBefore(disk, file.epochLog());
             }
-            local.execute(() -> done(file.generation()));
+            local.execute(() -> done(file.generation(), bytes));
         } catch (IOException | RuntimeException | Error e) {
             local.execute(() -> failed(e));
         }
     }
 
-    private void done(long generation) {
+    private void done(long generation, long bytes) {
         step = Step.IDLE;
         again = false;
         if (!closed) {
+            reserveSpace(bytes);
             epochLog.begins(generation);
             local.heartbeats.hasten();
         }

@@ -72,6 +72,7 @@ final class LogStorage implements EpochLog.Owner {
             before.retire();
         }
         if (awaited || !stack.factory().isDurable(stack.settings())) {
+            local.host.environment().dataDirectory().release(local.name());
             return Optional.empty();
         }
         EpochLog epochLog = new EpochLog(0, folder, this);
@@ -190,6 +191,7 @@ final class LogStorage implements EpochLog.Owner {
         }
         all.forEach(kept -> kept.epochLog().close());
         all.clear();
+        local.host.environment().dataDirectory().release(local.name());
     }
 
     @Override

@@ -83,7 +83,7 @@ final class MemberChannelHandler implements ChannelHandler {
             begun.recovery.begin();
             begun.dutyCycle.deadline(begun.now());
             begun.dutyCycle.end();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             LOG.error(
                     "CONSORT-H106 group={} member={} can't begin", host.asked().name(), self, e);
             channel.close();
@@ -115,7 +115,7 @@ final class MemberChannelHandler implements ChannelHandler {
         } catch (BadFrame e) {
             host.counters().add(Count.FRAMES_BAD);
             LOG.debug("group={} from={} bad frame: {}", to.name(), from, e.getMessage());
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             failed(to, "a frame from " + from, e);
         }
     }
@@ -190,6 +190,7 @@ final class MemberChannelHandler implements ChannelHandler {
             case FrameKind.SUSPECT -> to.suspicions.notice(peer, in, now);
             case FrameKind.SLOW -> to.backpressure.notice(peer, in.getByte() != 0, now);
             case FrameKind.MEMBER_REPORT -> to.statistics.heard(peer, MemberReport.read(in), now);
+            case FrameKind.FAILURE -> to.statistics.heardFailure(peer, in.getText());
             case FrameKind.CREDIT -> to.sponsor.credit(peer.id, in, now);
             case FrameKind.READY -> {
                 if (to.phase() == LocalMember.Phase.MEMBER) {
@@ -317,7 +318,7 @@ final class MemberChannelHandler implements ChannelHandler {
         try {
             loss.of(peer, path(), to);
             to.dutyCycle.end();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             failed(to, what + peer, e);
         }
     }
@@ -379,7 +380,7 @@ final class MemberChannelHandler implements ChannelHandler {
             to.dutyCycle.end();
         } catch (BadFrame e) {
             host.counters().add(Count.FRAMES_BAD);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             failed(to, what, e);
         }
     }
@@ -388,7 +389,7 @@ final class MemberChannelHandler implements ChannelHandler {
         LOG.error("CONSORT-H104 group={} member={} fails at {}", to.name(), to.self, what, e);
         try {
             to.finish(LocalMember.End.FAILED, what + " could not be handled: " + e);
-        } catch (RuntimeException | Error second) {
+        } catch (Exception | Error second) {
             LOG.error("CONSORT-H107 group={} member={} could not even end in good order", to.name(), to.self, second);
         }
     }

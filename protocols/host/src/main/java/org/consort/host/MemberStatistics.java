@@ -11,6 +11,8 @@ import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.MemberReport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What this member knows of the others: how each is by its own report, the state of the links with it, and why members have left. So any
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberStatistics {
 
+    private static final Logger LOG = LoggerFactory.getLogger(MemberStatistics.class);
+    private static final int REASON_LIMIT_CHARS = 300;
     private static final int REMEMBERED = 32;
     private static final String WINDOW = ".window.used.bytes";
 
@@ -77,6 +81,27 @@ final class MemberStatistics {
     void heard(Peer from, MemberReport report, long nowNanos) {
         long roundTrip = report.echo() == 0 ? 0 : Math.max(0, nowNanos - report.echo());
         heard.put(from.id, new Heard(report, nowNanos, local.applier.lastIndex() - report.index(), roundTrip));
+    }
+
+    /** This member has failed. Without the reason, the others would only see a crash. */
+    void tellFailure(String why) {
+        FrameWriter body = new FrameWriter().text(oneLine(why));
+        for (Peer peer : local.peers.members()) {
+            if (peer.outUp) {
+                local.sender.send(peer.id, FrameKind.FAILURE, body, local.now());
+            }
+        }
+    }
+
+    /** Another member has sent the reason of its failure. */
+    void heardFailure(Peer from, String why) {
+        if (from.member || from.left) {
+            LOG.warn("CONSORT-H111 group={} member={} has failed: {}", local.name(), from.id, oneLine(why));
+        }
+    }
+
+    private static String oneLine(String text) {
+        return text.substring(0, Math.min(text.length(), REASON_LIMIT_CHARS)).replaceAll("\\p{Cc}", " ");
     }
 
     /** Publishes what is known now. Also called when a view is installed, so that a listener can find out why a member has left. */

@@ -493,6 +493,11 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
             return;
         }
         String trouble = local.storage.warning();
+        String stopped = local.orderingWatchdog.trouble();
+        if (goesOn && !stopped.isEmpty()) {
+            host.group().state(State.BLOCKED, trouble.isEmpty() ? stopped : trouble);
+            return;
+        }
         if (goesOn) {
             host.group()
                     .state(
@@ -510,11 +515,6 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
 
     /** What an operator can do if the nodes that this one waits for never return, and what that may lose. */
     String forceAdvice() {
-        org.consort.Stack present = published();
-        StringBuilder words = new StringBuilder(present.protocol());
-        new TreeMap<>(present.settings())
-                .forEach((key, value) ->
-                        words.append(' ').append(key).append('=').append(value));
         Set<String> forgetful = local.remainingCopies.forgetful();
         Set<String> unheard = local.remainingCopies.unheard();
         String further = unheard.isEmpty()
@@ -524,8 +524,18 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
                 ? "If the missing nodes" + further + " never return, and do not continue without this one either"
                 : String.join(", ", forgetful)
                         + " returned without files (see consort.data), and can't say who else may have the group's state. If nobody has";
-        return condition + ", force the group with: consort shell \"stack set " + local.name() + " " + words
-                + " --force\", or in Java with Group.changeStack. It then continues with what the nodes in reach have, and what only the others have is lost";
+        return condition + ", force the group with: " + forceCommand()
+                + ", or in Java with Group.changeStack. It then continues with what the nodes in reach have, and what only the others have is lost";
+    }
+
+    /** The command that starts the group's present protocol anew. */
+    String forceCommand() {
+        org.consort.Stack present = published();
+        StringBuilder words = new StringBuilder(present.protocol());
+        new TreeMap<>(present.settings())
+                .forEach((key, value) ->
+                        words.append(' ').append(key).append('=').append(value));
+        return "consort shell \"stack set " + local.name() + " " + words + " --force\"";
     }
 
     @Override

@@ -35,7 +35,7 @@ final class ModelBundleUpdates {
     private final class Absence {
         final ModelSlot slot;
         final CompletableFuture<Boolean> gone;
-        final Spool state = new Spool(local.host.environment().dataDirectory());
+        final Spool state = new Spool(local.host.environment().dataDirectory().unrestricted());
         Optional<CompletableFuture<Boolean>> back = Optional.empty();
         boolean settled;
         boolean hurried;

@@ -3,7 +3,9 @@ package org.consort.host;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.View;
@@ -15,6 +17,7 @@ final class RecoveryNotes {
     private static final int REPORTS_LIMIT = 4;
 
     private final Deque<CrashReport> reports = new ArrayDeque<>();
+    private final Map<String, Long> tried = new HashMap<>();
     private volatile boolean setAside;
     private volatile boolean forgetful;
     private volatile Set<String> others = Set.of();
@@ -29,15 +32,17 @@ final class RecoveryNotes {
 
     /** What the others have to know of an earlier incarnation of this node's member, which has ended. */
     void ended(CrashReport report) {
-        if (reports.stream()
-                .anyMatch(known -> known.isOfJoiner() && known.member().equals(report.member()))) {
-            // What that joiner had on disk says less.
-            return;
-        }
         reports.removeIf(known -> known.member().equals(report.member()));
         reports.addFirst(report);
         while (reports.size() > REPORTS_LIMIT) {
             reports.removeLast();
+        }
+    }
+
+    /** The same as an earlier incarnation has left it on disk. If that one was in this process, more is known of its end. */
+    void endedOnDisk(CrashReport report) {
+        if (reports.stream().noneMatch(known -> known.member().equals(report.member()))) {
+            ended(report);
         }
     }
 
@@ -121,6 +126,16 @@ final class RecoveryNotes {
      */
     void moves() {
         without = taken;
+    }
+
+    /** Whether the next incarnation may look for the group on this network path: if none has done so for a while. Notes that it does. */
+    boolean mayTry(String path, long nowNanos, long pauseNanos) {
+        Long last = tried.get(path);
+        if (last != null && nowNanos - last < pauseNanos) {
+            return false;
+        }
+        tried.put(path, nowNanos);
+        return true;
     }
 
     /** The group's log continues over this transport after the end of this node's log, which is in this epoch or an earlier one. */

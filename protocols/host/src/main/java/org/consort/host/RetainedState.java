@@ -86,7 +86,7 @@ final class RetainedState {
 
     private void write(GroupSnapshot snapshot) {
         close();
-        Spool into = new Spool(host.environment().dataDirectory());
+        Spool into = new Spool(host.environment().dataDirectory().unrestricted());
         try {
             snapshot.writeTo(into);
             spool = into;

@@ -47,7 +47,9 @@ final class Seeds {
         Status status = Status.OPEN;
         Optional<MemberId> id = Optional.empty();
         String why = "";
-        boolean isNoAddress;
+        /** What an operator has to correct; empty if that is not known. */
+        String remedy = "";
+
         int missed;
         /** Names of the nodes that may have the group's state, as the node there says. */
         List<String> others = List.of();
@@ -74,6 +76,7 @@ final class Seeds {
             missed = now == Status.SILENT || now == Status.NOBODY ? missed + 1 : 0;
             status = now;
             why = because;
+            remedy = "";
         }
     }
 
@@ -207,13 +210,22 @@ final class Seeds {
                 }
                 case SAME_NAME ->
                     seed.stands(Status.TURNED_AWAY, "a node with this node's own name: give each a name of its own");
-                case SILENT, OTHER_MEMBER, INCOMPATIBLE, DENIED -> seed.stands(Status.SILENT, why);
-                case NO_ADDRESS -> {
+                case SILENT, OTHER_MEMBER, INCOMPATIBLE, DENIED, NO_ADDRESS -> {
                     seed.stands(Status.SILENT, why);
-                    seed.isNoAddress = true;
+                    seed.remedy = remedy(refusal);
                 }
             }
         });
+    }
+
+    private static String remedy(Refusal refusal) {
+        return switch (refusal) {
+            case NO_ADDRESS -> "correct the setting 'seeds': the group may be at an address that is misspelt";
+            case DENIED -> "have the same 'security' and secrets at this node as there, and restart it";
+            case INCOMPATIBLE ->
+                "name the port of a node's transport in 'seeds', not that of HTTP, and have the same version of Consort and the same TLS settings at all nodes";
+            default -> "";
+        };
     }
 
     /** True if every address has answered, or will not in this round. */
@@ -328,15 +340,30 @@ final class Seeds {
         return "no member found yet: " + (answers.isEmpty() ? "no other seed" : answers) + "; " + rule(found);
     }
 
-    private String ifTheyNeverReturn() {
-        return retains
-                ? ""
-                : ". If they never return, set found=always at one node; the group then begins anew, without its old state";
+    /**
+     * Advice for a group whose state is lost. It names {@code found=always} only if no node has answered: otherwise several nodes would print it, and
+     * an operator who followed them all could found several groups.
+     */
+    String lastResort(String condition) {
+        if (retains) {
+            return "";
+        }
+        boolean anyAnswered = all.values().stream()
+                .anyMatch(seed ->
+                        seed.status == Status.NOT_IN || seed.status == Status.TURNED_AWAY || !seed.remedy.isEmpty());
+        return ". If " + condition
+                + (anyAnswered
+                        ? ", see 'Starting over with an empty group' in docs/operations.md"
+                        : ", set found=always at one node; the group then starts empty, without its old state");
     }
 
     private String rule(Found found) {
-        if (all.values().stream().anyMatch(seed -> seed.isNoAddress)) {
-            return "correct the setting 'seeds': the group may be at an address that is misspelt";
+        Optional<String> remedy = all.values().stream()
+                .map(seed -> seed.remedy)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+        if (remedy.isPresent()) {
+            return remedy.get();
         }
         if (found == Found.NEVER) {
             return "this node never founds a group (found=never)";
@@ -351,7 +378,7 @@ final class Seeds {
         }
         if (!unheard.isEmpty()) {
             return "this node was in the group with " + String.join(", ", unheard)
-                    + ", which may still have the group's state: start them" + ifTheyNeverReturn();
+                    + ", which may still have the group's state: start them" + lastResort("they never return");
         }
         if (quorum > 0) {
             return "when " + quorum
@@ -374,9 +401,7 @@ final class Seeds {
                     + ", founds the group when all its own seeds have answered, if it is the first of them: give all nodes the same"
                     + " seeds in the same order";
         }
-        String beginsAnew = retains
-                ? ""
-                : ". If it never returns, set found=always at one node; the group then begins anew, without the state that may be there";
+        String beginsAnew = lastResort("it never returns");
         return isFirst()
                 ? "this node founds the group once every other seed has answered that it isn't there. A silent one may have the group's state: bring it back"
                         + beginsAnew

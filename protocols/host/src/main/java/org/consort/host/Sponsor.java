@@ -152,8 +152,9 @@ final class Sponsor {
         if (wait > 0) {
             return say(
                     Verdict.WAIT,
-                    "'" + id.name() + "' joined and left too often; it may join again after " + wait / 1_000_000
-                            + " ms");
+                    // In whole seconds, since the joiner logs each change of the reason.
+                    "'" + id.name() + "' joined and left too often; it may join again in " + (wait / 1_000_000_000 + 1)
+                            + " s");
         }
         if (local.ejection.isUnderWay()) {
             return say(Verdict.WAIT, local.self + " is leaving, " + local.ejection.why());

@@ -63,6 +63,11 @@ final class StackChange {
                             + local.host.group().why()));
             return;
         }
+        String stopped = local.orderingWatchdog.trouble();
+        if (!stopped.isEmpty()) {
+            settle(outcome, new StackOutcome.Refused("the group can't decide on a change: " + stopped));
+            return;
+        }
         Stack stack = local.host.security().inner(wanted, local.paths.main().transport);
         Optional<String> clash = local.membership.clash(stack, local.view());
         if (clash.isPresent()) {
@@ -277,8 +282,8 @@ final class StackChange {
         return local.submissions.submit(Entries.STACK, Entries.MESSAGE_TARGET, bytes, Delivery.ATOMIC);
     }
 
-    /** The member ends. */
-    void close(String why) {
+    /** Ends the wait of this node's callers: the member ends, or nothing is ordered. */
+    void giveUp(String why) {
         for (CompletableFuture<StackOutcome> waiting : own.values()) {
             settle(waiting, new StackOutcome.Unknown(why));
         }

@@ -22,6 +22,7 @@ final class StackRequests {
 
     private final Supplier<String> why;
     private final Consumer<Runnable> callbacks;
+    private final Supplier<CompletableFuture<StackOutcome>> futures;
     private final Set<CompletableFuture<StackOutcome>> open = ConcurrentHashMap.newKeySet();
 
     /** The current member; null if there is none. */
@@ -30,9 +31,11 @@ final class StackRequests {
         LocalMember local();
     }
 
-    StackRequests(Supplier<String> why, Consumer<Runnable> callbacks) {
+    StackRequests(
+            Supplier<String> why, Consumer<Runnable> callbacks, Supplier<CompletableFuture<StackOutcome>> futures) {
         this.why = why;
         this.callbacks = callbacks;
+        this.futures = futures;
     }
 
     /** Asks the current member to change the stack to this one. */
@@ -47,6 +50,14 @@ final class StackRequests {
         if (wanted.toString().length() > STACK_LIMIT) {
             return Optional.of("the stack and its settings have more than " + STACK_LIMIT + " characters");
         }
+        if (wanted.toString().chars().anyMatch(Character::isISOControl)) {
+            return Optional.of(
+                    "the stack or one of its settings has a control character, such as a line break: remove it");
+        }
+        if (!SecurityLevel.transport(wanted.transport()).equals(wanted.transport())) {
+            return Optional.of(
+                    "'" + wanted.transport() + "' is not the name of a transport: give the security level separately");
+        }
         try {
             SecurityLevel.path(wanted.transport(), wanted.security());
             return Optional.empty();
@@ -57,7 +68,7 @@ final class StackRequests {
 
     private CompletableFuture<StackOutcome> ask(
             Now now, BiConsumer<LocalMember, CompletableFuture<StackOutcome>> request) {
-        CompletableFuture<StackOutcome> outcome = new CompletableFuture<>();
+        CompletableFuture<StackOutcome> outcome = futures.get();
         LocalMember of = now.local();
         if (of == null) {
             // At once: a group that was left has no callbacks any more.

@@ -26,6 +26,8 @@ import org.consort.spi.protocol.BadFrame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The receiving end of a state transfer: a joiner with a sponsor. It takes the snapshot, then the tail of the log, links with all members,
@@ -33,11 +35,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateReceiver implements ChunkReceiver.Owner {
 
+    private static final Logger LOG = LoggerFactory.getLogger(StateReceiver.class);
+
     private static final int READY_LAG_BYTES = 1 << 18;
     /** Stands for the number of a transfer that has not begun. */
     static final long NO_TRANSFER = 0;
 
     private static final long EARLY_LIMIT_BYTES = 1L << 26;
+
+    /** A transfer without progress is reported after this many silence limits. */
+    private static final int REPORT_FACTOR = 2;
+    /** It is restarted after this many. A large state may just take long to write, so each restart doubles that time. */
+    private static final long RESTART_FACTOR = 8;
+
+    private static final int DOUBLINGS_LIMIT = 8;
 
     final MemberId sponsor;
     private final LocalMember local;
@@ -47,6 +58,9 @@ final class StateReceiver implements ChunkReceiver.Owner {
     private @Nullable ChunkReceiver stream;
     private long transfer = NO_TRANSFER;
     private long heardNanos;
+    private long receivedBytes;
+    private long progressNanos;
+    private boolean reportedStall;
     private Optional<GroupSnapshot.Head> head = Optional.empty();
     private boolean restoring;
     private boolean closed;
@@ -58,6 +72,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
         this.joiner = joiner;
         this.sponsor = sponsor;
         this.heardNanos = nowNanos;
+        this.progressNanos = nowNanos;
         this.silenceLimitNanos = 2 * local.host.settings().timing().suspicionNanos();
     }
 
@@ -134,6 +149,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
     @Override
     public void snapshotComplete(Spool spool) {
         restoring = true;
+        local.explain("restoring the group's state, received from " + sponsor);
         StateMachines models = local.applier.models();
         local.host.executors().transfer().execute(() -> restore(spool, models));
     }
@@ -262,6 +278,34 @@ final class StateReceiver implements ChunkReceiver.Owner {
         if (head.isPresent() && from != null) {
             approach(from, nowNanos);
         }
+        checkProgress(nowNanos);
+    }
+
+    /** Heartbeats show only that the sponsor is alive. One of its models, or a disk, may still hang. */
+    private void checkProgress(long nowNanos) {
+        ChunkReceiver from = stream;
+        long received = from == null ? 0 : from.receivedBytes();
+        boolean hasAll = from != null && head.isPresent() && from.lagBytes() == 0;
+        if (received > receivedBytes || restoring || hasAll) {
+            if (reportedStall && !restoring && head.isEmpty()) {
+                local.explain("receiving the group's state from " + sponsor);
+            }
+            receivedBytes = received;
+            progressNanos = nowNanos;
+            reportedStall = false;
+            return;
+        }
+        long limitNanos = (RESTART_FACTOR << Math.min(DOUBLINGS_LIMIT, joiner.stalls())) * silenceLimitNanos;
+        if (nowNanos - progressNanos > limitNanos) {
+            joiner.stalled(sponsor, saidReady);
+        } else if (!reportedStall && nowNanos - progressNanos > REPORT_FACTOR * silenceLimitNanos) {
+            reportedStall = true;
+            String why = "the state transfer from " + sponsor + " makes no progress after " + received
+                    + " bytes: a snapshot there, or a disk, is slow or hangs. The transfer restarts after "
+                    + limitNanos / 1_000_000_000 + " s without progress";
+            LOG.warn("CONSORT-H505 group={} {}", local.name(), why);
+            local.explain(why);
+        }
     }
 
     /** Links with all members, and tells the sponsor when this node is ready. */
@@ -278,11 +322,15 @@ final class StateReceiver implements ChunkReceiver.Owner {
                 missing.add(member.name() + (peer.outUp ? " (no link from it)" : " (no link to it)"));
             }
         }
-        boolean isReady = missing.isEmpty() && from.lagBytes() <= READY_LAG_BYTES;
+        long backoffNanos = local.host.group().exclusions.waitNanos(local.self.name(), nowNanos);
+        boolean isReady = missing.isEmpty() && backoffNanos == 0 && from.lagBytes() <= READY_LAG_BYTES;
         readySinceNanos = isReady ? Math.min(readySinceNanos, nowNanos) : Long.MAX_VALUE;
         if (!missing.isEmpty()) {
             local.explain(
                     "waiting for links with " + String.join(", ", missing) + " before the group admits this node");
+        } else if (backoffNanos > 0) {
+            local.explain(
+                    "this node was excluded too often; it joins again in " + (backoffNanos / 1_000_000_000 + 1) + " s");
         } else if (!isReady) {
             // Reported again when it has halved, not at every tick.
             long least = Long.highestOneBit(from.lagBytes()) >> 10;

@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.consort.MemberId;
 import org.consort.host.metrics.FlightRecorder;
@@ -70,12 +71,22 @@ final class Suspicions {
         if (count > NOTICE_LIMIT) {
             throw new org.consort.spi.protocol.BadFrame("a notice of " + count + " suspects");
         }
-        boolean us = false;
+        List<MemberId> suspects = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            us |= in.getId().equals(local.self);
+            suspects.add(in.getId());
         }
         in.atEnd();
-        from.accusesUsUntilNanos = us ? nowNanos + 4 * noticeNanos : Long.MIN_VALUE;
+        long untilNanos = nowNanos + 4 * noticeNanos;
+        from.accusesUsUntilNanos = suspects.contains(local.self) ? untilNanos : Long.MIN_VALUE;
+        if (!suspects.isEmpty()) {
+            from.disputedUntilNanos = untilNanos;
+        }
+        for (MemberId suspect : suspects) {
+            Peer peer = local.peers.find(suspect);
+            if (peer != null) {
+                peer.disputedUntilNanos = untilNanos;
+            }
+        }
         local.peers.touch();
     }
 

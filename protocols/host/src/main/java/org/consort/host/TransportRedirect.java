@@ -50,7 +50,8 @@ final class TransportRedirect {
             local.host.group().notes.moves();
             local.finish(
                     LocalMember.End.MOVED,
-                    why + ", which this node adopts in place of '" + local.paths.main().transport + "'");
+                    why + "; this node looks for the group on '" + transport + "' now, not on '"
+                            + local.paths.main().transport + "'");
         }
     }
 }

@@ -133,7 +133,7 @@ class DiscoveryTest {
         cluster.network.run(1_000);
         assertTrue(a.why().contains("there is no such file"), a.why());
 
-        Files.writeString(file, "# who may be there\nat-a\n\nat-b # the other\n");
+        Files.writeString(file, "\ufeff# who may be there\nat-a\n\nat-b # the other\n");
         cluster.awaitTogether("a", "b");
         assertEquals(a.view().line(), b.view().line());
     }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,6 +224,39 @@ class FailureTest {
     }
 
     @Test
+    void a_model_that_throws_at_one_of_two_members_is_reported_at_both_and_the_other_continues() {
+        for (String failing : List.of("a", "b")) {
+            String other = failing.equals("a") ? "b" : "a";
+            TestCluster cluster = new TestCluster("a", "b");
+            cluster.startAll("a", "b");
+
+            String log = logOf(() -> {
+                cluster.submit(other, "boom at " + failing);
+                cluster.awaitTogether(other);
+            });
+
+            cluster.submit(other, "alone");
+            assertEquals(Group.State.LEFT, cluster.group(failing).state());
+            assertTrue(cluster.group(failing).why().contains("planted"), cluster.standing());
+            assertTrue(
+                    log.lines().anyMatch(line -> line.matches(".*CONSORT-H111.* member=" + failing + ".*planted")),
+                    log);
+        }
+    }
+
+    private static String logOf(Runnable action) {
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, ISO_8859_1));
+        try {
+            action.run();
+        } finally {
+            System.setErr(before);
+        }
+        return log.toString(ISO_8859_1);
+    }
+
+    @Test
     void a_callback_that_hangs_bounds_memory_and_does_not_stop_heartbeats() {
         TestCluster cluster = new TestCluster("a", "b");
         cluster.settings = cluster.settings.with("callback.limit.bytes", "65536");
@@ -261,5 +296,42 @@ class FailureTest {
             cluster.network.await("an outcome", outcome::isDone);
             assertInstanceOf(Outcome.Acknowledged.class, outcome.join(), "at " + i);
         }
+    }
+
+    @Test
+    void a_member_that_was_excluded_again_waits_although_its_sponsor_does_not_hold_it_back() {
+        TestCluster cluster = new TestCluster("a", "b", "c");
+        cluster.settings = cluster.settings.with("damping.ms", "0");
+        cluster.startAll("a", "b");
+        cluster.settings = cluster.settings.with("damping.ms", "5000");
+        Group c = cluster.start("c");
+        for (int exclusions = 0; exclusions < 2; exclusions++) {
+            cluster.awaitTogether("a", "b", "c");
+            cluster.transport("c").pause();
+            cluster.awaitTogether("a", "b");
+            cluster.transport("c").resume();
+        }
+
+        cluster.network.run(4_000);
+
+        assertTrue(c.why().contains("excluded too often"), c.why());
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    /** Found with a router that dropped large packets between two members. The third did not suspect either of them, and let the excluded one in again at once. */
+    @Test
+    void a_member_that_drops_out_again_has_to_wait_although_not_everybody_suspected_it() {
+        TestCluster cluster = new TestCluster("a", "b", "c");
+        cluster.startAll("a", "b", "c");
+        cluster.network.cut("at-a", "at-b");
+        cluster.awaitTogether("a", "c");
+        cluster.network.heal();
+        cluster.awaitTogether("a", "b", "c");
+
+        cluster.network.cutBoth("at-a", "at-b");
+        cluster.awaitTogether("a", "c");
+
+        Group b = cluster.group("b");
+        cluster.network.await("an answer of c", () -> b.why().contains("'b' joined and left too often"));
     }
 }

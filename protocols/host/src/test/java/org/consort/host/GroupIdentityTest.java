@@ -1,14 +1,12 @@
 package org.consort.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,14 +15,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.consort.Force;
 import org.consort.Group;
-import org.consort.GroupListener;
 import org.consort.GroupSettings;
 import org.consort.MemberId;
-import org.consort.StackOutcome;
 import org.consort.host.runtime.JvmDisk;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +36,7 @@ class GroupIdentityTest {
         TestCluster cluster = new TestCluster(names.subList(0, seeds).toArray(new String[0]));
         cluster.startAll(names.toArray(new String[0]));
         String last = names.get(nodes - 1);
-        submit(cluster, last, "money");
+        cluster.submit(last, "money");
         for (int i = 0; i < nodes - 1; i++) {
             cluster.kill(names.get(i));
             cluster.awaitTogether(names.subList(i + 1, nodes).toArray(new String[0]));
@@ -59,7 +53,7 @@ class GroupIdentityTest {
         TestCluster cluster = new TestCluster("a");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b");
-        submit(cluster, "b", "money");
+        cluster.submit("b", "money");
         leave(cluster, "a");
 
         Group a = cluster.start("a");
@@ -88,8 +82,8 @@ class GroupIdentityTest {
         Group b = cluster.start("b");
         cluster.awaitTogether("a");
         cluster.awaitTogether("b");
-        submit(cluster, "a", "one");
-        submit(cluster, "b", "other");
+        cluster.submit("a", "one");
+        cluster.submit("b", "other");
 
         cluster.network.heal();
         cluster.network.run(60_000);
@@ -103,13 +97,13 @@ class GroupIdentityTest {
     void a_member_whose_connections_are_all_refused_waits_and_rejoins() {
         TestCluster cluster = new TestCluster("a", "b", "c", "d");
         cluster.startAll("a", "b", "c");
-        submit(cluster, "a", "before");
+        cluster.submit("a", "before");
         cluster.network.run(100);
         List.of("b", "c", "d").forEach(other -> cluster.network.refuseBoth("at-a", "at-" + other));
         cluster.awaitTogether("b", "c");
         cluster.start("d");
         cluster.awaitTogether("b", "c", "d");
-        submit(cluster, "b", "there");
+        cluster.submit("b", "there");
         cluster.network.await("a waits", () -> cluster.group("a").state() == Group.State.BLOCKED);
 
         cluster.network.heal();
@@ -124,7 +118,7 @@ class GroupIdentityTest {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b", "c");
-        submit(cluster, "a", "before");
+        cluster.submit("a", "before");
         cluster.network.run(100);
         List.of("b", "c").forEach(other -> cluster.network.refuseBoth("at-a", "at-" + other));
         cluster.kill("a");
@@ -144,7 +138,7 @@ class GroupIdentityTest {
         TestCluster cluster = new TestCluster("a");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b");
-        submit(cluster, "a", "before");
+        cluster.submit("a", "before");
         cluster.kill("a");
         cluster.network.run(1_000);
         cluster.network.cutBoth("at-a", "at-b");
@@ -167,11 +161,11 @@ class GroupIdentityTest {
         TestCluster cluster = new TestCluster("a");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b");
-        submit(cluster, "a", "before");
+        cluster.submit("a", "before");
         cluster.kill("a");
         cluster.network.run(1_000);
         cluster.network.cutBoth("at-a", "at-b");
-        Path directory = cluster.network.environment("a").dataDirectory().resolve("log-orders");
+        Path directory = cluster.network.environment("a").dataDirectory().path().resolve("log-orders");
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "view-*")) {
             for (Path file : files) {
                 byte[] content = Files.readAllBytes(file);
@@ -226,7 +220,7 @@ class GroupIdentityTest {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b");
-        submit(cluster, "a", "before");
+        cluster.submit("a", "before");
         cluster.network.refuseBoth("at-b", "at-c");
         Group c = cluster.start("c");
         cluster.network.await("c has the state", () -> c.why().contains("waiting for links with b"));
@@ -240,34 +234,13 @@ class GroupIdentityTest {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    /** The other machine never returns. An operator decides. */
-    @Test
-    void a_node_with_retained_state_can_be_forced_to_continue() {
-        TestCluster cluster = new TestCluster("a", "b");
-        cluster.network.keepsFiles = true;
-        cluster.startAll("a");
-        submit(cluster, "a", "before");
-        Group b = cluster.start("b");
-        cluster.network.await("b has the state", () -> b.why().contains("waiting for the view"));
-        cluster.network.reporters.forget("a");
-        cluster.kill("a");
-        cluster.network.await("b looks for others", () -> b.why().contains("--force"));
-        assertTrue(((HostedGroup) b).hasLastCopy());
-
-        CompletableFuture<StackOutcome> outcome = b.changeStack(b.stack(), Force.IF_WEDGED);
-        cluster.network.await("an outcome", outcome::isDone);
-        assertTrue(outcome.join() instanceof StackOutcome.Forced, () -> String.valueOf(outcome.join()));
-        cluster.awaitTogether("b");
-        assertEquals(List.of("before"), cluster.history("b").entries);
-    }
-
     /** What it had retained has died with its process, so nobody waits for it when the group has to begin anew. */
     @Test
     void a_node_that_crashes_while_it_joins_again_is_not_waited_for() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b", "c");
-        submit(cluster, "a", "one");
+        cluster.submit("a", "one");
         cluster.network.cutBoth("at-c", "at-a");
         cluster.network.cutBoth("at-c", "at-b");
         cluster.awaitTogether("a", "b");
@@ -293,12 +266,12 @@ class GroupIdentityTest {
         for (boolean isEmpty : new boolean[] {true, false}) {
             TestCluster cluster = new TestCluster("a");
             cluster.startAll("a");
-            submit(cluster, "a", "one");
+            cluster.submit("a", "one");
             cluster.settings = cluster.settings.seeds("at-c");
             Group c = cluster.start("c");
             cluster.awaitTogether("c");
             if (!isEmpty) {
-                submit(cluster, "c", "other");
+                cluster.submit("c", "other");
             }
 
             ConsortNode.seeds(c, List.of("at-a"));
@@ -310,120 +283,13 @@ class GroupIdentityTest {
         }
     }
 
-    /** An operator forces the oldest copy to continue, and it has more entries in the end than the state that another node had retained. */
-    @Test
-    void retained_state_that_the_forced_group_lacks_goes_to_a_file() throws IOException {
-        TestCluster cluster = withStateRetainedAtC();
-        List<Path> files = divergenceFiles(cluster.group("c"));
-
-        force(cluster, "d", Force.IF_WEDGED);
-        for (int i = 0; i < 20; i++) {
-            submit(cluster, "d", "new " + i);
-        }
-        cluster.network.heal();
-        cluster.awaitTogether("c", "d");
-        cluster.network.run(1_000);
-
-        assertEquals(1, files.size());
-        assertTrue(Files.readString(files.get(0), StandardCharsets.ISO_8859_1).contains("kept"), files::toString);
-    }
-
-    /** The node continued with what it had retained. All of that may be missing elsewhere, not only what it has ordered since. */
-    @Test
-    void a_member_that_continued_with_retained_state_saves_all_of_it_when_it_yields() throws IOException {
-        TestCluster cluster = withStateRetainedAtC();
-        Group c = cluster.group("c");
-        cluster.network.await("c looks for others", () -> c.why().contains("--force"));
-        force(cluster, "c", Force.IF_WEDGED);
-        submit(cluster, "c", "later");
-        List<Path> files = divergenceFiles(c);
-        force(cluster, "d", Force.IF_WEDGED);
-        force(cluster, "d", Force.EVEN_IF_ORDERING);
-
-        cluster.network.heal();
-        cluster.awaitTogether("c", "d");
-        cluster.network.run(1_000);
-
-        assertEquals(1, files.size());
-        String saved = Files.readString(files.get(0), StandardCharsets.ISO_8859_1);
-        assertTrue(saved.contains("kept") && saved.contains("later"), files::toString);
-    }
-
-    /** Only c has retained the entry "kept"; d is cut off and lacks it; a and b are dead. */
-    private static TestCluster withStateRetainedAtC() {
-        TestCluster cluster = new TestCluster("a", "b", "c", "d");
-        cluster.network.keepsFiles = true;
-        cluster.startAll("a", "b", "c", "d");
-        cutOff(cluster, "d");
-        cluster.awaitTogether("a", "b", "c");
-        submit(cluster, "a", "kept");
-        cluster.network.await("c has it", () -> cluster.history("c").entries.contains("kept"));
-        cutOff(cluster, "c");
-        cluster.awaitTogether("a", "b");
-        cluster.network.heal();
-        cutOff(cluster, "d");
-        Group c = cluster.group("c");
-        cluster.network.await("c joins again", () -> c.state() == Group.State.JOINING);
-        cluster.kill("a");
-        cluster.kill("b");
-        return cluster;
-    }
-
-    private static List<Path> divergenceFiles(Group group) {
-        List<Path> files = new ArrayList<>();
-        group.listen(new GroupListener() {
-            @Override
-            public void onDivergence(Path file, long entries) {
-                files.add(file);
-            }
-        });
-        return files;
-    }
-
-    private static void force(TestCluster cluster, String name, Force how) {
-        Group group = cluster.group(name);
-        CompletableFuture<StackOutcome> outcome = group.changeStack(group.stack(), how);
-        cluster.network.await("an outcome", outcome::isDone);
-        assertTrue(outcome.join() instanceof StackOutcome.Forced, () -> String.valueOf(outcome.join()));
-    }
-
-    private static void cutOff(TestCluster cluster, String name) {
-        for (String other : List.of("a", "b", "c", "d")) {
-            if (!other.equals(name)) {
-                cluster.network.cutBoth("at-" + name, "at-" + other);
-            }
-        }
-    }
-
-    /** A node that is about to join the group does not throw away what the group has since. */
-    @Test
-    void retained_state_is_not_forced_while_a_member_is_in_reach() {
-        TestCluster cluster = new TestCluster("a", "b", "c");
-        cluster.startAll("a", "b", "c");
-        for (int delay = 0; delay < 400; delay += 13) {
-            cluster.network.cutBoth("at-c", "at-a");
-            cluster.network.cutBoth("at-c", "at-b");
-            cluster.awaitTogether("a", "b");
-            submit(cluster, "a", "newer " + delay);
-            cluster.network.heal();
-            Group c = cluster.group("c");
-            cluster.network.await("c joins again", () -> c.state() == Group.State.JOINING);
-            cluster.network.run(delay);
-
-            CompletableFuture<StackOutcome> outcome = c.changeStack(c.stack(), Force.IF_WEDGED);
-            cluster.network.await("an outcome", outcome::isDone);
-            assertFalse(outcome.join() instanceof StackOutcome.Forced, () -> String.valueOf(outcome.join()));
-            cluster.awaitTogether("a", "b", "c");
-        }
-    }
-
     /** Somebody starts a copy of a node's home while the node runs. Its files say how the node ended, which has not ended. */
     @Test
     void a_copy_of_a_running_node_is_refused() throws IOException {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b", "c");
-        submit(cluster, "a", "before");
+        cluster.submit("a", "before");
         MemberId b = cluster.group("b").self();
         cluster.network.copyDisk("b", "e");
 
@@ -464,7 +330,7 @@ class GroupIdentityTest {
         cluster.startAll("a", "b");
         cluster.start("c");
         cluster.awaitTogether("c");
-        submit(cluster, "c", "money");
+        cluster.submit("c", "money");
 
         cluster.network.heal();
         cluster.awaitTogether("a", "b", "c");
@@ -479,8 +345,8 @@ class GroupIdentityTest {
         cluster.startAll("a");
         cluster.start("b");
         cluster.awaitTogether("b");
-        submit(cluster, "a", "one");
-        submit(cluster, "b", "other");
+        cluster.submit("a", "one");
+        cluster.submit("b", "other");
 
         cluster.network.heal();
         for (String name : List.of("a", "b")) {
@@ -587,11 +453,5 @@ class GroupIdentityTest {
         var left = cluster.group(name).leave();
         cluster.network.await(name + " has left", left::isDone);
         cluster.kill(name);
-    }
-
-    private static void submit(TestCluster cluster, String at, String text) {
-        var outcome = cluster.history(at).add(text);
-        cluster.network.await(text, outcome::isDone);
-        assertTrue(cluster.history(at).entries.contains(text), outcome.join().toString());
     }
 }

@@ -107,7 +107,8 @@ final class HistoryModel implements Abstraction {
         if (text.startsWith("eject ")) {
             eject(text.split(" "));
         }
-        if (text.equals("boom")) {
+        if (text.equals("boom")
+                || text.equals("boom at " + context.group().self().name())) {
             throw new IllegalStateException("planted");
         }
         return entry.isLocal() ? ByteBuffer.wrap(("#" + entries.size()).getBytes(StandardCharsets.UTF_8)) : NOTHING;

@@ -4,14 +4,65 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.junit.jupiter.api.Test;
 
 class JoinTest {
+
+    /** Without a log, nobody would learn what is wrong. */
+    @Test
+    void a_node_without_a_log_prints_why_it_waits() {
+        TestCluster cluster = new TestCluster("a");
+        Group b = cluster.start("b");
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        new JoinReminder(b, cluster.network.environment("b"), new PrintStream(printed, true, StandardCharsets.UTF_8))
+                .begin();
+
+        cluster.network.run(80_000);
+        String text = printed.toString(StandardCharsets.UTF_8);
+        assertEquals(2, text.lines().count(), text);
+        assertTrue(text.contains("at-a: nobody there"), text);
+
+        cluster.start("a");
+        cluster.awaitTogether("a", "b");
+        cluster.network.run(80_000);
+        assertEquals(text, printed.toString(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void a_waiting_node_prints_to_standard_error_if_slf4j_has_no_provider() throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String path = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> !entry.contains("slf4j-simple"))
+                .collect(Collectors.joining(File.pathSeparator));
+
+        Process process = new ProcessBuilder(java, "-cp", path, WaitingNode.class.getName()).start();
+
+        String printed = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertTrue(printed.contains("this node is not in group 'orders' yet"), printed);
+    }
+
+    static final class WaitingNode {
+        private WaitingNode() {}
+
+        public static void main(String[] arguments) {
+            TestCluster cluster = new TestCluster("a");
+            cluster.start("b");
+            cluster.network.run(11_000);
+        }
+    }
 
     @Test
     void a_node_that_is_not_the_first_seed_waits_and_says_why() {
@@ -230,7 +281,9 @@ class JoinTest {
         assertTrue(setting.getMessage().contains("'window'"), setting.getMessage());
 
         cluster.settings = right.protocol("sequenser");
-        assertThrows(IllegalArgumentException.class, () -> cluster.start("c"));
+        String why = assertThrows(IllegalArgumentException.class, () -> cluster.start("c"))
+                .getMessage();
+        assertTrue(why.contains("no protocol 'sequenser'; installed are [sequencer]"), why);
     }
 
     @Test
@@ -238,5 +291,39 @@ class JoinTest {
         TestCluster cluster = new TestCluster();
         cluster.startAll("a");
         assertThrows(IllegalStateException.class, () -> cluster.nodes.get("a").join(cluster.settings));
+    }
+
+    @Test
+    void a_joiner_reports_a_transfer_without_progress_and_then_asks_another_member() {
+        TestCluster cluster = new TestCluster("a", "b");
+        cluster.startAll("a", "b");
+        cluster.submit("a", "before");
+        cluster.network.hold("a/consort-orders-transfer");
+        cluster.network.hold("b/consort-orders-transfer");
+
+        Group c = cluster.start("c");
+        cluster.network.run(10_000);
+        assertTrue(c.why().contains("makes no progress"), c.why());
+        String other = c.why().contains("from " + cluster.group("a").self()) ? "b" : "a";
+        cluster.network.letGo(other + "/consort-orders-transfer");
+        cluster.network.run(25_000);
+
+        assertEquals(Group.State.ACTIVE, c.state(), c.why());
+        assertEquals(List.of("before"), cluster.history("c").entries);
+    }
+
+    @Test
+    void a_joiner_asks_its_sponsor_again_if_there_is_no_other_member() {
+        TestCluster cluster = new TestCluster("a");
+        cluster.startAll("a");
+        cluster.network.hold("a/consort-orders-transfer");
+        cluster.settings = cluster.settings.with("found", "always");
+
+        Group b = cluster.start("b");
+        cluster.network.run(45_000);
+        assertTrue(b.why().contains("restarts after 64 s"), b.why());
+        cluster.network.letGo("a/consort-orders-transfer");
+
+        cluster.awaitTogether("a", "b");
     }
 }

@@ -2,6 +2,7 @@ package org.consort.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,8 @@ class RemainingCopiesTest {
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
     private RemainingCopies copies;
+    /** The rank of the state that those have that ask. */
+    private long retained;
 
     @BeforeEach
     void cut_off_a_member() {
@@ -96,6 +99,25 @@ class RemainingCopiesTest {
         assertEquals(true, copies.noOtherNodeHasState());
     }
 
+    /** The other node has everything that this one has, so there is nothing to save. */
+    @Test
+    void a_blocked_member_yields_to_newer_retained_state_without_a_file() {
+        Group a = cluster.group("a");
+        List<Path> files = cluster.divergenceFiles("a");
+        long newer = RetainedState.rank(a.view().line(), 1_000_000);
+
+        cluster.network.await("a yields", () -> {
+            retained = newer;
+            ask("b", 1, copies.round(), ALL);
+            retained = 0;
+            ask("c", 1, copies.round(), ALL);
+            return a.why().contains("has retained newer state");
+        });
+        cluster.network.run(1_000);
+
+        assertEquals(List.of(), files);
+    }
+
     private void confirm(String name, List<String> others) {
         ask(name, 1, 0, others);
         ask(name, 1, copies.round(), others);
@@ -103,6 +125,6 @@ class RemainingCopiesTest {
 
     private void ask(String name, int incarnation, long repeated, List<String> others) {
         Member joiner = new Member(0, new MemberId(name, Long.MAX_VALUE / 4 + incarnation), Map.of(), Map.of());
-        copies.asked(new JoinRequest(joiner, "", List.of(), List.of(), 0, others, repeated, 0), 0);
+        copies.asked(new JoinRequest(joiner, "", List.of(), List.of(), 0, others, repeated, retained), 0);
     }
 }

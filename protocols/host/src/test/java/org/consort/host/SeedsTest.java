@@ -97,4 +97,16 @@ class SeedsTest {
         assertTrue(forced > RetainedState.rank(1, 500));
         assertTrue(RetainedState.rank(1, 500) > RetainedState.rank(1, 499));
     }
+
+    @Test
+    void found_always_is_not_suggested_once_another_node_has_answered() {
+        seeds.configure(List.of("127.0.0.1:7800", "b:7800", "c:7800"), Map.of());
+        seeds.newRound();
+        seeds.refused("b:7800", Refusal.SILENT, "no route");
+        assertTrue(seeds.explain(Found.AUTO).contains("found=always"));
+
+        seeds.at("c:7800").orElseThrow().stands(Seeds.Status.NOT_IN, "c is not in the group either");
+
+        assertEquals(false, seeds.explain(Found.AUTO).contains("found=always"));
+    }
 }

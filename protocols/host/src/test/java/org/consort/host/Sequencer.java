@@ -49,18 +49,25 @@ public final class Sequencer implements Protocol {
 
         @Override
         public void validate(Settings settings, View view) {
-            settings.allow(List.of("window"));
+            settings.allow(List.of("window", "stops.after"));
         }
 
         @Override
         public Protocol create(Settings settings, MemberId self, Sink sink) {
-            return new Sequencer(self, sink, (int) settings.number("window", 64, 1, 1 << 20));
+            return new Sequencer(
+                    self,
+                    sink,
+                    (int) settings.number("window", 64, 1, 1 << 20),
+                    settings.number("stops.after", Long.MAX_VALUE, 0, Long.MAX_VALUE));
         }
     }
 
     private final MemberId self;
     private final Sink sink;
     private final int window;
+    /** Index after which it orders nothing, as if it had a bug. */
+    private final long stopsAfter;
+
     private final Map<Long, Block> pending = new LinkedHashMap<>();
     private final List<Record> log = new ArrayList<>();
     private final SequencerView sequencerView;
@@ -75,11 +82,12 @@ public final class Sequencer implements Protocol {
     private boolean stopped;
     private boolean out;
 
-    Sequencer(MemberId self, Sink sink, int window) {
+    Sequencer(MemberId self, Sink sink, int window, long stopsAfter) {
         this.self = self;
         this.sequencerView = new SequencerView(self);
         this.sink = sink;
         this.window = window;
+        this.stopsAfter = stopsAfter;
     }
 
     @Override
@@ -166,6 +174,7 @@ public final class Sequencer implements Protocol {
         int ordinal = view().members().get(view().rankOf(from)).ordinal();
         if (over()
                 || syncing
+                || nextIndex > stopsAfter
                 || !leads()
                 || viewNumber != view().number()
                 || number <= lastOf.getOrDefault(ordinal, 0L)) {

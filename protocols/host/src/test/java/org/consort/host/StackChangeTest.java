@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consort.Force;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
@@ -194,6 +195,40 @@ class StackChangeTest {
         assertInstanceOf(
                 StackOutcome.Changed.class, change("c", Stack.of("sequencer").with("window", "9")));
         awaitEpoch(3);
+    }
+
+    /** It reports no trouble itself. The members that have submitted nothing can't notice it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "c"})
+    void a_protocol_that_orders_nothing_any_more_is_reported_and_can_be_forced_out(String forcedAt) {
+        cluster.startAll("a", "b", "c");
+        assertInstanceOf(
+                StackOutcome.Changed.class, change("a", Stack.of("sequencer").with("stops.after", "40")));
+        Group c = cluster.group("c");
+        cluster.network.run(1_000);
+        cluster.submit("c", "one");
+        while (c.statistics().get("inbox.waits.ms").equals("0")) {
+            cluster.history("c").add("more");
+            cluster.network.run(100);
+        }
+        CompletableFuture<StackOutcome> hangs = c.changeStack(NARROW);
+        cluster.network.await("a report", () -> c.state() == Group.State.BLOCKED);
+
+        assertTrue(
+                c.why().contains("protocol 'sequencer' may have failed")
+                        && c.why().contains("--force"),
+                c.why());
+        cluster.network.await("an outcome", hangs::isDone);
+        assertInstanceOf(StackOutcome.Unknown.class, hangs.join());
+        assertInstanceOf(StackOutcome.Refused.class, change("c", NARROW));
+        assertEquals(Group.State.ACTIVE, cluster.group("b").state());
+
+        CompletableFuture<StackOutcome> forced = cluster.group(forcedAt).changeStack(NARROW, Force.IF_WEDGED);
+        cluster.network.await("an outcome", forced::isDone);
+        assertInstanceOf(StackOutcome.Forced.class, forced.join(), () -> String.valueOf(forced.join()));
+        cluster.awaitTogether("a", "b", "c");
+        assertTrue(cluster.history("b").entries.contains("one"));
+        cluster.submit("c", "two");
     }
 
     @Test

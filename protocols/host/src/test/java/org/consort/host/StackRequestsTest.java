@@ -3,6 +3,8 @@ package org.consort.host;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.consort.Stack;
 import org.consort.StackOutcome;
 import org.junit.jupiter.api.Test;
@@ -11,7 +13,7 @@ class StackRequestsTest {
 
     @Test
     void a_group_that_was_left_refuses_at_once_since_it_has_no_callbacks_any_more() {
-        StackRequests requests = new StackRequests(() -> "left by its own wish", task -> {});
+        StackRequests requests = new StackRequests(() -> "left by its own wish", task -> {}, CompletableFuture::new);
         StackOutcome outcome = requests.ask(Stack.of("ring"), () -> null, (local, open) -> {})
                 .getNow(new StackOutcome.Unknown("nothing"));
         assertTrue(outcome instanceof StackOutcome.Refused, outcome.toString());
@@ -21,7 +23,7 @@ class StackRequestsTest {
     /** On the member's thread, these would end the member. */
     @Test
     void a_stack_that_makes_no_sense_is_refused_before_the_member_hears_of_it() {
-        StackRequests requests = new StackRequests(() -> "", task -> {});
+        StackRequests requests = new StackRequests(() -> "", task -> {}, CompletableFuture::new);
         for (Stack wanted :
                 List.of(Stack.of("ring").secured("encrpyted"), Stack.of("ring").with("name", "x".repeat(1 << 20)))) {
             StackOutcome outcome =
@@ -32,5 +34,25 @@ class StackRequestsTest {
                                     || refused.why().contains("more than 16384 characters")),
                     () -> outcome.toString().substring(0, 80));
         }
+    }
+
+    @Test
+    void control_characters_and_a_security_level_in_the_name_of_the_transport_are_refused() {
+        StackRequests requests = new StackRequests(() -> "", task -> {}, CompletableFuture::new);
+        Map.of(
+                        Stack.of("ring").with("window.bytes", "\n1048576"),
+                        "control character",
+                        Stack.of("ring").with("window\r", "1"),
+                        "control character",
+                        Stack.of("ring").over("tcp+encrypted:k1"),
+                        "not the name of a transport")
+                .forEach((wanted, why) -> {
+                    StackOutcome outcome = requests.ask(wanted, () -> null, (local, open) -> {})
+                            .join();
+                    assertTrue(
+                            outcome instanceof StackOutcome.Refused refused
+                                    && refused.why().contains(why),
+                            outcome::toString);
+                });
     }
 }

@@ -1,11 +1,15 @@
 package org.consort.host;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
+import org.consort.GroupListener;
 import org.consort.GroupSettings;
 import org.consort.NodeSettings;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -91,6 +95,25 @@ final class TestCluster {
             }
         }
         return true;
+    }
+
+    /** Adds an entry at a node and waits until it is ordered. */
+    void submit(String at, String text) {
+        var outcome = history(at).add(text);
+        network.await(text, outcome::isDone);
+        assertTrue(history(at).entries.contains(text), outcome.join().toString());
+    }
+
+    /** What a node saves from now on of entries that the group lacks. */
+    List<Path> divergenceFiles(String name) {
+        List<Path> files = new ArrayList<>();
+        group(name).listen(new GroupListener() {
+            @Override
+            public void onDivergence(Path file, long entries) {
+                files.add(file);
+            }
+        });
+        return files;
     }
 
     String standing() {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.consort.Registration;
 import org.consort.host.runtime.CrashReporter;
+import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.Environment.TaskExecutor;
 
@@ -32,6 +33,7 @@ final class TestNetwork {
     final TestReporters reporters = new TestReporters(this);
     private final Set<String> cuts = new HashSet<>();
     private final Set<String> refused = new HashSet<>();
+    private final Set<String> strangers = new HashSet<>();
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
     private final Random random = new Random(7);
@@ -108,6 +110,15 @@ final class TestNetwork {
     void cutBoth(String a, String b) {
         cut(a, b);
         cut(b, a);
+    }
+
+    /** From now on, the node at an address has another secret than the others. */
+    void changeSecret(String address) {
+        strangers.add(address);
+    }
+
+    boolean isDenied(String from, String to) {
+        return strangers.contains(from) != strangers.contains(to);
     }
 
     /** Something between two nodes resets their connections and refuses new ones, so each takes the other for dead. */
@@ -201,7 +212,7 @@ final class TestNetwork {
 
         @Override
         public org.consort.host.runtime.Disk disk(String group) {
-            Path folder = dataDirectory().resolve("log-" + group);
+            Path folder = dataDirectory().path().resolve("log-" + group);
             return disks.computeIfAbsent(folder, org.consort.host.runtime.JvmDisk::new);
         }
 
@@ -216,8 +227,8 @@ final class TestNetwork {
         }
 
         @Override
-        public Path dataDirectory() {
-            return directory.resolve(node);
+        public DataDirectory dataDirectory() {
+            return new DataDirectory(directory.resolve(node));
         }
     }
 

@@ -225,7 +225,8 @@ final class TestTransport implements Transport {
 
         private void dialled(MemberId peer, Link link) {
             TestTransport target = reachable(link.address);
-            boolean isStrange = target != null && !target.type.equals(type);
+            boolean isStrange =
+                    target != null && (!target.type.equals(type) || network.isDenied(address, link.address));
             if (isCut(link.address) || isStrange || target != null && target.paused) {
                 redial(peer, link);
                 return;
@@ -270,6 +271,8 @@ final class TestTransport implements Transport {
                     handler.refused(to, Refusal.SILENT, "no answer");
                 } else if (target == null) {
                     handler.refused(to, Refusal.NOBODY, "refused");
+                } else if (network.isDenied(address, to)) {
+                    handler.refused(to, Refusal.DENIED, "it has another secret");
                 } else if (!target.channels.containsKey(request.group())) {
                     handler.refused(to, Refusal.NO_SUCH_GROUP, "no such group");
                 } else {

@@ -55,7 +55,8 @@ final class StallReport implements VotePredicate {
             String missing = recovery.missing();
             return missing.isEmpty()
                     ? ""
-                    : "of the voters " + context.log().config() + ", " + missing + " have not returned";
+                    : "waiting for " + missing + " to return; the voters are "
+                            + context.log().config().names();
         }
         boolean leaderless = nowNanos - leaderlessNanos > timeoutNanos;
         if (context.log().base().isUnknown()) {
@@ -67,7 +68,7 @@ final class StallReport implements VotePredicate {
             return "";
         }
         if (!context.quorum().of(context.log().config(), this)) {
-            return "too few of the voters " + context.log().config() + " are there; waiting for " + missing();
+            return "too few of the voters " + context.log().config().names() + " are there; waiting for " + missing();
         }
         if (context.term().isLeading()) {
             return obstacle.isEmpty() ? "" : obstacle + "; waiting for " + missing();
@@ -85,7 +86,7 @@ final class StallReport implements VotePredicate {
     private String ofLeader(boolean isStuck) {
         return isStuck
                 ? "the leader " + context.term().leader().orElseThrow().name() + " is waiting for other voters of "
-                        + context.log().config()
+                        + context.log().config().names()
                 : "";
     }
 

@@ -2,6 +2,7 @@ package org.consort.quorum;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.View;
 import org.consort.spi.Frame;
@@ -129,7 +130,12 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
         return voters;
     }
 
-    /** In readable form: the names, and the former ones after a bar. */
+    /** The names of all voters, for operators. */
+    String names() {
+        return all().stream().map(voter -> voter.id().name()).distinct().collect(Collectors.joining(", "));
+    }
+
+    /** The identities, and the former ones after a bar. */
     @Override
     public String toString() {
         return isJoint() ? names(voters) + "|" + names(former) : names(voters);

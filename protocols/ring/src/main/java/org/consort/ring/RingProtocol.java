@@ -111,7 +111,7 @@ final class RingProtocol implements Protocol {
     @Override
     public void linkDown(MemberId peer, long nowNanos) {
         if (!sink.isOut()) {
-            current().linkDown(peer);
+            current().linkDown(peer, nowNanos);
         }
     }
 

@@ -153,9 +153,9 @@ final class RingView {
         requestDueNanos = Long.MIN_VALUE;
     }
 
-    void linkDown(MemberId peer) {
+    void linkDown(MemberId peer, long nowNanos) {
         if (!topology.isAlone() && peer.equals(topology.successorId())) {
-            successor.interrupted();
+            handshake.interrupted(nowNanos);
         }
     }
 
@@ -163,7 +163,7 @@ final class RingView {
         switch (frame.kind()) {
             case MessageKind.DATA -> data(frame);
             case MessageKind.HELLO -> hello(frame);
-            case MessageKind.READY -> ready(frame);
+            case MessageKind.READY -> ready(frame, nowNanos);
             case MessageKind.VOTE -> vote(frame);
             case MessageKind.REQUEST -> request(frame, nowNanos);
             case MessageKind.FLUSH -> flush(frame, nowNanos);
@@ -299,7 +299,7 @@ final class RingView {
         }
     }
 
-    private void ready(ReceivedFrame frame) {
+    private void ready(ReceivedFrame frame, long nowNanos) {
         int session = frame.in().getInt();
         long number = frame.in().getCounter();
         long[] held = RankVector.read(frame.in(), topology.size());
@@ -311,7 +311,7 @@ final class RingView {
             successor.hello();
         } else if (successor.awaits(session)) {
             frame.in().check(log.canServe(number, held), "the successor lacks blocks that it held before");
-            successor.begin(number, held);
+            handshake.answered(number, held, nowNanos);
             collector.sendAgain();
         }
     }

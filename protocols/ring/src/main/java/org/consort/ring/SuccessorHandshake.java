@@ -4,12 +4,21 @@ import org.consort.spi.protocol.Sink;
 
 /**
  * Asks the successor from where to send, and repeats that until it answers. Complains of a successor that does not
- * enter the view.
+ * enter the view, or that answers but receives nothing else.
  */
 final class SuccessorHandshake {
 
     /** After this time, this member complains of a successor that has not entered the view. */
     private static final long ENTRY_TIMEOUT_NANOS = 3_000_000_000L;
+
+    /**
+     * For how long links to the successor must have been up without delivering anything. Some networks drop only large packets. The successor then
+     * answers on each new link, and is never silent, but no block gets through.
+     */
+    private static final long USELESS_LINK_NANOS = 1_000_000_000L;
+
+    /** A complaint of the coordinator reaches it through another member, and both wait before they act. It must not lapse meanwhile. */
+    private static final long COMPLAINT_NANOS = 2 * MemberStatus.TIMEOUT_NANOS;
 
     private static final long SAY_AGAIN_NANOS = 50_000_000L;
 
@@ -19,6 +28,11 @@ final class SuccessorHandshake {
     private boolean hasEntered;
     private long patientFromNanos;
     private long dueNanos;
+    private long answeredNanos;
+    private boolean resends;
+    private long uselessNanos;
+    private long complainUntilNanos = Long.MIN_VALUE;
+    private long complainAgainNanos;
 
     SuccessorHandshake(SuccessorSender successor, RingTopology ring, Sink sink) {
         this.successor = successor;
@@ -43,8 +57,40 @@ final class SuccessorHandshake {
         dueNanos = nowNanos + SAY_AGAIN_NANOS;
     }
 
+    /** The link broke. */
+    void interrupted(long nowNanos) {
+        if (successor.isReady() && resends) {
+            uselessNanos += nowNanos - answeredNanos;
+        }
+        successor.interrupted();
+    }
+
+    /** The successor has said what it holds. */
+    void answered(long number, long[] seqs, long nowNanos) {
+        SuccessorSender.Arrived arrived = successor.begin(number, seqs);
+        resends = arrived != SuccessorSender.Arrived.ALL;
+        if (arrived != SuccessorSender.Arrived.NOTHING) {
+            uselessNanos = 0;
+            complainUntilNanos = Long.MIN_VALUE;
+        } else if (uselessNanos > USELESS_LINK_NANOS) {
+            complainUntilNanos = nowNanos + COMPLAINT_NANOS;
+            complainOfUselessLinks(nowNanos);
+        }
+        answeredNanos = nowNanos;
+    }
+
+    private void complainOfUselessLinks(long nowNanos) {
+        complainAgainNanos = nowNanos + SAY_AGAIN_NANOS;
+        sink.complain(
+                ring.successorId(),
+                "it answers, but receives no data; the network between the two may drop large packets (check the MTU)");
+    }
+
     /** Asks again when that is due. */
     void tick(long nowNanos) {
+        if (nowNanos < complainUntilNanos && nowNanos >= complainAgainNanos) {
+            complainOfUselessLinks(nowNanos);
+        }
         if (successor.isReady()) {
             // From here on, a missing answer is due to a broken link, whatever the reason for that is.
             hasEntered = true;

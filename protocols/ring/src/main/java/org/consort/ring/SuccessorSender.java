@@ -25,6 +25,7 @@ final class SuccessorSender {
     private final RingTopology ring;
     private final Sink sink;
     private final MessageKind wire;
+    private final long[] begunSeq;
     private final long[] sentSeq;
     private final long[] nextSeq;
     private int turn;
@@ -40,6 +41,7 @@ final class SuccessorSender {
         this.ring = log.ring();
         this.sink = sink;
         this.wire = wire;
+        begunSeq = new long[ring.size()];
         sentSeq = new long[ring.size()];
         nextSeq = new long[ring.size()];
     }
@@ -82,16 +84,33 @@ final class SuccessorSender {
         return !ready && (answered == session || answered == 0 && session <= 1);
     }
 
+    /** How much of what was sent on the last link has arrived. */
+    enum Arrived {
+        ALL,
+        SOME,
+        NOTHING
+    }
+
     /** Continues from what the successor says it holds. */
-    void begin(long number, long[] seqs) {
+    Arrived begin(long number, long[] seqs) {
+        long lost = 0;
+        boolean more = false;
         for (int rank = 0; rank < seqs.length; rank++) {
-            resentBlocks += Math.max(0, sentSeq[rank] - seqs[rank]);
+            lost += Math.max(0, sentSeq[rank] - seqs[rank]);
+            // Its own blocks did not come over this link.
+            more |= rank != ring.successor() && seqs[rank] > begunSeq[rank];
         }
+        resentBlocks += lost;
         sentNumber = number;
+        System.arraycopy(seqs, 0, begunSeq, 0, begunSeq.length);
         System.arraycopy(seqs, 0, sentSeq, 0, sentSeq.length);
         sentStable = 0;
         sentEverywhere = 0;
         ready = true;
+        if (lost == 0) {
+            return Arrived.ALL;
+        }
+        return more ? Arrived.SOME : Arrived.NOTHING;
     }
 
     /** How many blocks had to be sent again in this view. */

@@ -2,12 +2,16 @@ package org.consort.ring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
 import org.junit.jupiter.api.Test;
 
 class SuccessorHandshakeTest {
@@ -25,8 +29,8 @@ class SuccessorHandshakeTest {
         }
     };
     private final RingTopology ring = RingTopology.of(VIEW, A.id(), 1);
-    private final SuccessorSender successor =
-            new SuccessorSender(new ViewLog(ring, 2, sent), sent, MessageKind.of(VIEW));
+    private final ViewLog log = new ViewLog(ring, 2, sent);
+    private final SuccessorSender successor = new SuccessorSender(log, sent, MessageKind.of(VIEW));
     private final SuccessorHandshake handshake = new SuccessorHandshake(successor, ring, sent);
 
     private void tick(long fromMillis, long untilMillis) {
@@ -60,5 +64,45 @@ class SuccessorHandshakeTest {
         assertEquals(List.of(), complaints);
         tick(2_910, 3_100);
         assertEquals(List.of(B.id()), complaints);
+    }
+
+    /**
+     * Sends a block over a link that breaks at this time. On the next one, the successor says how many blocks of this member it has. It always has more of
+     * its own.
+     */
+    private void link(long untilMillis, long held) {
+        log.take(0, new Block(0, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.allocate(8)), 0, 8));
+        successor.flush();
+        handshake.interrupted(untilMillis * MILLI);
+        handshake.greet(untilMillis * MILLI);
+        handshake.answered(0, new long[] {held, untilMillis}, untilMillis * MILLI);
+    }
+
+    /** Found with a router that dropped only large packets. The successor answered on each new link, and the group ordered nothing. */
+    @Test
+    void a_successor_that_answers_but_receives_nothing_is_complained_of() {
+        handshake.begin(0);
+        handshake.answered(0, new long[] {0, 0}, 0);
+        link(60_000, 0);
+        assertEquals(List.of(), complaints, "one link can break at any time");
+        link(60_900, 0);
+        assertEquals(List.of(), complaints, "so can several in a short time");
+        link(61_100, 0);
+        assertEquals(List.of(B.id()), complaints);
+
+        handshake.tick(64_000 * MILLI);
+        assertEquals(2, complaints.size(), "the complaint must last until it has reached the coordinator");
+        handshake.tick(65_000 * MILLI);
+        assertEquals(2, complaints.size(), "a link that stays up may work again");
+    }
+
+    @Test
+    void a_successor_that_receives_something_on_each_link_is_not_complained_of() {
+        handshake.begin(0);
+        handshake.answered(0, new long[] {0, 0}, 0);
+        for (long i = 1; i < 10; i++) {
+            link(2_000 * i, i - 1);
+        }
+        assertEquals(List.of(), complaints);
     }
 }

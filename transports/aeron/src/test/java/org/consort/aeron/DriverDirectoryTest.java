@@ -3,12 +3,15 @@ package org.consort.aeron;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DriverDirectoryTest {
 
@@ -64,6 +67,37 @@ class DriverDirectoryTest {
 
         assertTrue(Files.exists(open.resolve("file")));
         assertTrue(Files.exists(elsewhere.resolve("log")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"consort-aeron-1", "consort-aeron-1.lock"})
+    void a_leftover_stays_if_another_user_owns_its_folder_or_its_lock(String foreign) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file to another user");
+        Path file = Files.createFile(leftover().resolve("file"));
+        Files.setAttribute(parent.resolve(foreign), "unix:uid", 65_534);
+
+        DriverDirectory.make(parent, 2).close();
+
+        assertTrue(Files.exists(file));
+    }
+
+    @Test
+    void a_link_in_a_leftover_is_removed_and_not_followed() throws Exception {
+        Path elsewhere = Files.createDirectory(parent.resolve("elsewhere"));
+        Path file = Files.createFile(elsewhere.resolve("log"));
+        Path leftover = leftover();
+        Files.createSymbolicLink(leftover.resolve("driver"), elsewhere);
+
+        DriverDirectory.make(parent, 2).close();
+
+        assertFalse(Files.exists(leftover));
+        assertTrue(Files.exists(file));
+    }
+
+    private Path leftover() throws Exception {
+        Files.createFile(parent.resolve("consort-aeron-1.lock"));
+        return Files.setPosixFilePermissions(
+                Files.createDirectory(parent.resolve("consort-aeron-1")), PosixFilePermissions.fromString("rwx------"));
     }
 
     /** Found under load: when a process checked its own lock, that released the lock, and the next process removed the folder of a running driver. */

@@ -36,7 +36,7 @@ final class GuardedHandler implements ChannelHandler {
     void guard(Runnable call) {
         try {
             call.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             failed(e);
         }
     }
@@ -89,7 +89,7 @@ final class GuardedHandler implements ChannelHandler {
         // The hot path: no lambda.
         try {
             handler.frame(from, slab, offset, length);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             failed(e);
         }
     }
@@ -101,7 +101,7 @@ final class GuardedHandler implements ChannelHandler {
         }
         try {
             handler.burstEnd();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             failed(e);
         }
     }
@@ -136,7 +136,7 @@ final class GuardedHandler implements ChannelHandler {
             } else {
                 handler.linkDown(peer, why);
             }
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             failed(e);
         }
     }

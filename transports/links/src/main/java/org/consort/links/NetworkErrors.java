@@ -1,6 +1,7 @@
 package org.consort.links;
 
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.util.Locale;
 
 /** Explains network exceptions. */
@@ -17,6 +18,15 @@ public final class NetworkErrors {
     /** The exception's message, or its class name if it has none. */
     public static String describe(Throwable cause) {
         String message = cause.getMessage();
-        return message == null || message.isBlank() ? cause.getClass().getSimpleName() : message;
+        if (message == null || message.isBlank()) {
+            return cause.getClass().getSimpleName();
+        }
+        // Netty adds the address to a message that may be missing.
+        String missing = "null: ";
+        if (!message.startsWith(missing)) {
+            return message;
+        }
+        String problem = cause instanceof NoRouteToHostException ? "no route to " : "no connection to ";
+        return problem + message.substring(missing.length());
     }
 }

@@ -23,11 +23,15 @@ public final class MajorityContinues implements Property {
         }
         Map<MemberId, View> current = new HashMap<>();
         Set<MemberId> ended = new HashSet<>();
+        Set<MemberId> leaving = new HashSet<>();
         Set<ViewId> seen = new HashSet<>();
         for (Event event : history.events()) {
-            if (event instanceof Event.Ended || event instanceof Event.Leaving || event instanceof Event.Stopped) {
+            if (event instanceof Event.Leaving) {
+                leaving.add(event.at());
                 ended.add(event.at());
-            } else if (event instanceof Event.Adopted) {
+            } else if (event instanceof Event.Ended || event instanceof Event.Stopped) {
+                ended.add(event.at());
+            } else if (event instanceof Event.Adopted && !leaving.contains(event.at())) {
                 ended.remove(event.at());
             } else if (event instanceof Event.Began began) {
                 current.put(event.at(), began.view());

@@ -27,6 +27,7 @@ public interface Property {
                 new ExactlyOnceAcrossEpochs(),
                 new OutcomeTruth(),
                 new AcknowledgedStays(),
+                new AcknowledgedSurvives(),
                 new Linearizability(),
                 new Liveness());
     }

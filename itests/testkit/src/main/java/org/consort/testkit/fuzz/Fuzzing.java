@@ -78,7 +78,8 @@ public final class Fuzzing {
                 SECONDS > 0
                         ? List.of("-max_total_time=" + SECONDS)
                         : List.of("-seed=1", "-runs=" + tries, "-max_total_time=" + BUILD_SECONDS));
-        command.addAll(List.of("-max_len=4096", "-timeout=10", "-rss_limit_mb=1500"));
+        // The heap limits what an input may take. A limit for the process would also count the compiler of the JVM.
+        command.addAll(List.of("-max_len=4096", "-timeout=10", "-rss_limit_mb=0"));
         command.addAll(List.of("-artifact_prefix=target/fuzz/", found.toString()));
         if (Files.isDirectory(kept)) {
             command.add(kept.toString());

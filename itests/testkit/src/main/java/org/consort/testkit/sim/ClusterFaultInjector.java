@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.consort.View;
 import org.consort.spi.transport.Evidence;
@@ -84,6 +85,12 @@ final class ClusterFaultInjector {
             killAll(f);
         } else if (fault instanceof Fault.CrashMinority f) {
             crashMinority(f);
+        } else if (fault instanceof Fault.CrashLastCopies f) {
+            crashLastCopies(f);
+        } else if (fault instanceof Fault.SecondProcess f) {
+            startSecond(f);
+        } else if (fault instanceof Fault.DiskSmall f) {
+            sim.disk(f.who()).capacity(f.bytes());
         } else if (fault instanceof Fault.Kill f) {
             with(f.who(), node -> kill(node, f.power(), !f.power(), f.restartMillis()));
             if (f.disk() == Fault.DiskFate.EMPTIED) {
@@ -115,9 +122,33 @@ final class ClusterFaultInjector {
         }
     }
 
+    private void startSecond(Fault.SecondProcess f) {
+        sim.startSecond(f.who())
+                .ifPresent(
+                        second -> sim.context().clock.after(f.millis() * VirtualClock.MILLI, () -> second.kill(true)));
+    }
+
+    private Optional<View> newestView() {
+        return sim.alive().stream().flatMap(node -> node.view().stream()).max(Comparator.comparingLong(View::number));
+    }
+
+    private void crashLastCopies(Fault.CrashLastCopies f) {
+        Optional<View> small =
+                newestView().filter(view -> view.size() < sim.alive().size());
+        if (small.isEmpty()) {
+            later(1, () -> crashLastCopies(f));
+            return;
+        }
+        later(
+                f.delayMillis(),
+                () -> small.get().members().stream()
+                        .limit((sim.nodes() - 1) / 2)
+                        .forEach(member ->
+                                with(member.name(), node -> kill(node, !f.evident(), f.evident(), f.restartMillis()))));
+    }
+
     private void crashMinority(Fault.CrashMinority f) {
-        Optional<View> newest =
-                sim.alive().stream().flatMap(node -> node.view().stream()).max(Comparator.comparingLong(View::number));
+        Optional<View> newest = newestView();
         List<SimNode> members = sim.alive().stream()
                 .filter(node ->
                         newest.filter(view -> view.contains(node.self())).isPresent())
@@ -185,6 +216,12 @@ final class ClusterFaultInjector {
                     }
                 }
             }
+        } else if (fault instanceof Fault.Firewall f) {
+            firewall(f);
+        } else if (fault instanceof Fault.Throttle f) {
+            network.throttle(f.who(), f.bytesPerSecond());
+            later(f.millis(), () -> network.throttle(f.who(), Long.MAX_VALUE));
+            sim.doubtAll();
         } else if (fault instanceof Fault.Break f) {
             network.forPath(f.from(), f.to()).forEach(link -> link.snap("broken on purpose"));
         } else if (fault instanceof Fault.Full f) {
@@ -192,6 +229,19 @@ final class ClusterFaultInjector {
             later(f.millis(), () -> network.forPath(f.from(), f.to()).forEach(link -> link.room(1 << 20)));
             sim.doubtAll();
         }
+    }
+
+    private void firewall(Fault.Firewall f) {
+        Set<String> firewalled = sim.context().network.firewalled();
+        firewalled.add(f.who());
+        later(f.millis(), () -> firewalled.remove(f.who()));
+        strikeNetwork(new Fault.Split(Set.of(f.who()), f.millis()));
+        with(
+                f.who(),
+                node -> sim.alive().stream().filter(other -> other != node).forEach(other -> {
+                    prove(node, other);
+                    prove(other, node);
+                }));
     }
 
     private void cut(String from, String to, long millis) {

@@ -15,12 +15,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.consort.Group;
+import org.consort.GroupListener;
 import org.consort.GroupSettings;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.NodeSettings;
 import org.consort.View;
+import org.consort.host.ConsortNode;
 import org.consort.spi.abstraction.AbstractionFactory;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.check.AcknowledgedSurvives;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.History;
 import org.consort.testkit.check.Property;
@@ -39,6 +43,16 @@ public final class ClusterSim {
     private static final int TRACE_LINES = Integer.getInteger("consort.trace", 120);
     static final int MOST_NODES = 9;
 
+    /** Whom the nodes list as seeds. */
+    public enum SeedLists {
+        /** All nodes, in the same order. */
+        COMPLETE,
+        /** The first node, followed by some of the others. */
+        PARTIAL,
+        /** Each node has its own order. Some list themselves first, and then all others; the rest have only the first node in common. */
+        CONTRADICTORY
+    }
+
     /**
      * What the nodes are built of.
      *
@@ -47,7 +61,7 @@ public final class ClusterSim {
      * @param survival what the protocol promises to survive, if views alone don't show that
      * @param durable true if the group outlives all its processes
      * @param transports names of those that a node has; the group begins on the first, {@code sim}
-     * @param partialSeeds true if each node lists only the first node and some of the others; otherwise each lists all
+     * @param seeds whom each node lists
      */
     public record Plan(
             List<ProtocolFactory> protocols,
@@ -56,7 +70,7 @@ public final class ClusterSim {
             Optional<SurvivalPolicy> survival,
             boolean durable,
             List<String> transports,
-            boolean partialSeeds) {
+            SeedLists seeds) {
 
         /** Copies the collections. */
         public Plan {
@@ -73,26 +87,26 @@ public final class ClusterSim {
                 Map<String, String> settings,
                 Optional<SurvivalPolicy> survival,
                 boolean durable) {
-            this(protocols, abstractions, settings, survival, durable, List.of(SimTransport.TYPE), false);
+            this(protocols, abstractions, settings, survival, durable, List.of(SimTransport.TYPE), SeedLists.COMPLETE);
         }
 
         /** The same nodes with a transport more, to which a group can be moved. */
         public Plan alsoOver(String transport) {
             List<String> more = new ArrayList<>(transports);
             more.add(transport);
-            return new Plan(protocols, abstractions, settings, survival, durable, more, partialSeeds);
+            return new Plan(protocols, abstractions, settings, survival, durable, more, seeds);
         }
 
-        /** The same nodes, each of which lists only the first node and some of the others as seeds. */
-        public Plan withPartialSeeds() {
-            return new Plan(protocols, abstractions, settings, survival, durable, transports, true);
+        /** The same nodes with other seed lists. */
+        public Plan with(SeedLists lists) {
+            return new Plan(protocols, abstractions, settings, survival, durable, transports, lists);
         }
 
         /** The same nodes with these settings more. */
         public Plan with(Map<String, String> more) {
             Map<String, String> all = new HashMap<>(settings);
             all.putAll(more);
-            return new Plan(protocols, abstractions, all, survival, durable, transports, partialSeeds);
+            return new Plan(protocols, abstractions, all, survival, durable, transports, seeds);
         }
 
         /** Nodes of a group that continues down to the last member whose death is known. */
@@ -275,13 +289,10 @@ public final class ClusterSim {
         return context;
     }
 
-    Path files() {
-        return files;
-    }
-
     /** The disk of a node, whichever process uses it. */
     SimDisk disk(String name) {
-        return disks.computeIfAbsent(name, n -> new SimDisk(new SeededRandom(schedule.seed() * 31 + n.hashCode())));
+        return disks.computeIfAbsent(
+                name, n -> new SimDisk(new SeededRandom(schedule.seed() * 31 + n.hashCode()), files.resolve(n)));
     }
 
     java.util.Collection<SimDisk> disks() {
@@ -326,6 +337,29 @@ public final class ClusterSim {
             SimNode node = nodes.compute(name, (key, old) -> new SimNode(this, key));
             context.trace.add(context.clock.nowNanos(), () -> node.self() + " started");
         }
+    }
+
+    /** Starts another process with the name and the data directory of a node, at another address. It finds the directory locked. Empty if one runs already. */
+    Optional<SimProcess> startSecond(String name) {
+        if (context.process(name + "2").filter(SimProcess::runs).isPresent()) {
+            return Optional.empty();
+        }
+        SimProcess process = new SimProcess(context, name + "2");
+        SimModules modules = new SimModules(this, process);
+        ConsortNode.open(
+                        NodeSettings.named(name),
+                        modules,
+                        new SimEnvironment(process, disk(name).locked()))
+                .join(plan.group(schedule, name), modules.recorder())
+                .listen(new GroupListener() {
+                    @Override
+                    public void onState(Group.State state, String why) {
+                        if (state != Group.State.JOINING) {
+                            fail("a second process on the directory of " + name + " is " + state + ": " + why);
+                        }
+                    }
+                });
+        return Optional.of(process);
     }
 
     /** Names of nodes whose log directories were moved away: they never found a group again. */
@@ -384,6 +418,7 @@ public final class ClusterSim {
             views.put(began.at(), began.view());
         } else if (event instanceof Event.Installed installed) {
             views.put(installed.at(), installed.view());
+            noteEjected(installed.view());
         }
         if (!(event instanceof Event.Ended) && ended.contains(event.at())) {
             return;
@@ -398,11 +433,20 @@ public final class ClusterSim {
         context.trace.add(context.clock.nowNanos(), event::toString);
     }
 
+    /** An ejected member calls {@code Protocol.leave} and discards its state, like one that its user has told to leave. So it is not silent. */
+    private void noteEjected(View next) {
+        for (SimNode node : running()) {
+            if (!next.contains(node.group().self()) && ConsortNode.isLeavingToRejoin(node.group())) {
+                note(new Event.Leaving(node.group().self()));
+            }
+        }
+    }
+
     private void foundedAgain(MemberId founder) {
         long looked = context.clock.nowNanos() - LOOKED_NANOS;
         boolean isPromised = plan.durable() && LivenessCheck.isPromised(history);
         if (isPromised
-                || !MinorityLoss.isExceeded(history)
+                || !AcknowledgedSurvives.permitsLoss(history)
                 || alive().stream().anyMatch(n -> n.keeps(founder, looked))) {
             fail("the group was founded twice, the second time by " + founder);
         }

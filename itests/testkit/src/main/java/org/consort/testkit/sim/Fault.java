@@ -35,6 +35,15 @@ public sealed interface Fault {
     /** Nothing gets through between two sides, both ways. */
     record Split(Set<String> side, long millis) implements Fault {}
 
+    /** A firewall resets all connections from and to a node, so that each side finds the other's ports closed. Bare machines ignore it. */
+    record Firewall(String who, long millis) implements Fault {}
+
+    /** Each link to a node has this bandwidth. Bare machines ignore it. */
+    record Throttle(String who, long bytesPerSecond, long millis) implements Fault {}
+
+    /** A second process runs with a node's name and data directory, at another address. Bare machines ignore it. */
+    record SecondProcess(String who, long millis) implements Fault {}
+
     /** A link breaks and loses what is in flight. */
     record Break(String from, String to) implements Fault {}
 
@@ -82,6 +91,15 @@ public sealed interface Fault {
      */
     record CrashMinority(boolean evident, DiskFate disk, long restartMillis) implements Fault {}
 
+    /**
+     * Waits for a view that lacks a running node, and then kills its members, as many as are a minority of all nodes. Bare machines ignore it.
+     *
+     * @param evident true if only the processes die; false if the machines lose their power
+     * @param delayMillis time between the view and the kills
+     * @param restartMillis when the nodes start again
+     */
+    record CrashLastCopies(boolean evident, long delayMillis, long restartMillis) implements Fault {}
+
     /** What becomes of a dead node's disk. */
     enum DiskFate {
         /** It keeps what was stable. */
@@ -94,6 +112,9 @@ public sealed interface Fault {
 
     /** A node's disk is full for a time. */
     record DiskFull(String who, long millis) implements Fault {}
+
+    /** A node's disk holds only this many bytes, for its log and all other files. */
+    record DiskSmall(String who, long bytes) implements Fault {}
 
     /** A node's disk takes this long for each piece of work. */
     record DiskSlow(String who, long micros, long millis) implements Fault {}

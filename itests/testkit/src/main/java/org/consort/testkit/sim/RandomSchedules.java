@@ -12,6 +12,7 @@ import org.consort.View;
 public final class RandomSchedules {
 
     private static final int MOST_MEMBERS = 7;
+    private static final int LETTERS = 26;
 
     private final SeededRandom random;
     private final List<String> names = new ArrayList<>();
@@ -28,9 +29,9 @@ public final class RandomSchedules {
         return new RandomSchedules(seed).draw(seed);
     }
 
-    /** The name of the n-th node, from 0. */
+    /** The name of the n-th node, from 0: a to z, then aa, ab and so on. */
     public static String name(int n) {
-        return String.valueOf((char) ('a' + n));
+        return (n < LETTERS ? "" : name(n / LETTERS - 1)) + (char) ('a' + n % LETTERS);
     }
 
     private Schedule draw(long seed) {

@@ -1,6 +1,8 @@
 package org.consort.testkit.sim;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -231,6 +233,9 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         boolean cut = context.network.isCut(id(), there) || context.network.isCut(there, id());
         if (address.equals(SimContext.address(use.transport(), process.name()))) {
             return Optional.of(Refusal.SELF);
+        }
+        if (cut && !Collections.disjoint(context.network.firewalled(), List.of(node, process.name()))) {
+            return Optional.of(Refusal.NOBODY);
         }
         if (cut
                 || !isOwnTransport(address)

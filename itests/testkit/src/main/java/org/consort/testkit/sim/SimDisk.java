@@ -6,11 +6,14 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.consort.host.runtime.Disk;
+import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.runtime.FileLostException;
 
 /**
@@ -41,11 +44,16 @@ final class SimDisk implements Disk {
     private final long latencyNanos;
     private final TreeMap<String, File> files = new TreeMap<>();
     private final List<Runnable> undo = new ArrayList<>();
+    private final Path directory;
+    private long capacityBytes = Long.MAX_VALUE;
+    private boolean locked;
     private boolean full;
     private int failures;
     private boolean spoilt;
 
-    SimDisk(SeededRandom random) {
+    /** @param directory has the real files that share this disk: spools and divergence files */
+    SimDisk(SeededRandom random, Path directory) {
+        this.directory = directory;
         this.random = random;
         this.latencyNanos = random.between(0, 6) * VirtualClock.MILLI;
     }
@@ -53,6 +61,40 @@ final class SimDisk implements Disk {
     /** How long each operation takes, without faults. */
     long latencyNanos() {
         return latencyNanos;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /** This disk as a second process sees it. */
+    SimDisk locked() {
+        SimDisk other = new SimDisk(random.split(), directory);
+        other.locked = true;
+        return other;
+    }
+
+    private void checkLock() throws DiskInUseException {
+        if (locked) {
+            throw new DiskInUseException(where());
+        }
+    }
+
+    void capacity(long bytes) {
+        capacityBytes = bytes;
+    }
+
+    long freeBytes() {
+        if (capacityBytes == Long.MAX_VALUE) {
+            return capacityBytes;
+        }
+        long real = Stream.ofNullable(directory.toFile().listFiles())
+                .flatMap(Arrays::stream)
+                .mapToLong(java.io.File::length)
+                .sum();
+        return capacityBytes
+                - real
+                - files.values().stream().mapToLong(file -> file.length).sum();
     }
 
     void full(boolean isFull) {
@@ -67,6 +109,7 @@ final class SimDisk implements Disk {
     /** Everything works again. */
     void repair() {
         full = false;
+        capacityBytes = Long.MAX_VALUE;
         failures = 0;
     }
 
@@ -130,12 +173,14 @@ final class SimDisk implements Disk {
     }
 
     @Override
-    public List<String> names() {
+    public List<String> names() throws IOException {
+        checkLock();
         return List.copyOf(files.keySet());
     }
 
     @Override
     public Appender create(String name) throws IOException {
+        checkLock();
         if (files.containsKey(name)) {
             throw new FileAlreadyExistsException(name);
         }
@@ -202,7 +247,10 @@ final class SimDisk implements Disk {
                 file.append(bytes, random.below(bytes.remaining() + 1));
                 throw new IOException("no space left on device");
             }
-            file.append(bytes, bytes.remaining());
+            file.append(bytes, (int) Math.max(0, Math.min(freeBytes(), bytes.remaining())));
+            if (bytes.hasRemaining()) {
+                throw new IOException("no space left on device");
+            }
         }
 
         @Override

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
 import org.consort.host.runtime.CrashReporter;
+import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
 
@@ -20,14 +20,14 @@ final class SimEnvironment implements Environment {
     private static final long LAG_NANOS = VirtualClock.MILLI;
 
     private final SimProcess process;
-    private final Path files;
+    private final DataDirectory directory;
     private final SimDisk disk;
     private final SeededRandom random;
 
-    SimEnvironment(SimProcess process, Path files, SimDisk disk) {
+    SimEnvironment(SimProcess process, SimDisk disk) {
         this.process = process;
         this.disk = disk;
-        this.files = files;
+        this.directory = new DataDirectory(disk.directory(), disk::freeBytes);
         this.random = process.context().random.split();
     }
 
@@ -90,9 +90,10 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
-    public Path dataDirectory() {
+    public DataDirectory dataDirectory() {
         try {
-            return Files.createDirectories(files.resolve(process.name()));
+            Files.createDirectories(directory.path());
+            return directory;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

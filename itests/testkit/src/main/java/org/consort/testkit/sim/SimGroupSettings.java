@@ -42,15 +42,31 @@ final class SimGroupSettings {
         return group;
     }
 
-    /** The first node is the first seed of all, and founds the group. */
     private static List<String> seeds(ClusterSim.Plan plan, Schedule schedule, String node) {
         SeededRandom random = new SeededRandom(schedule.seed() ^ node.hashCode());
+        if (plan.seeds() == ClusterSim.SeedLists.CONTRADICTORY) {
+            return contradictorySeeds(node, schedule.members(), random);
+        }
         List<String> seeds = new ArrayList<>();
         for (int i = 0; i < ClusterSim.MOST_NODES; i++) {
-            if (i == 0 || !plan.partialSeeds() || random.chance(0.2)) {
+            if (i == 0 || plan.seeds() == ClusterSim.SeedLists.COMPLETE || random.chance(0.2)) {
                 seeds.add(SimContext.address(SimTransport.TYPE, RandomSchedules.name(i)));
             }
         }
         return seeds;
+    }
+
+    private static List<String> contradictorySeeds(String node, int members, SeededRandom random) {
+        boolean isFirst = node.equals(RandomSchedules.name(0)) || random.chance(0.5);
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < members; i++) {
+            if (!RandomSchedules.name(i).equals(node) && (i == 0 || isFirst || random.chance(0.3))) {
+                names.add(random.below(names.size() + 1), RandomSchedules.name(i));
+            }
+        }
+        names.add(isFirst ? 0 : names.size(), node);
+        return names.stream()
+                .map(name -> SimContext.address(SimTransport.TYPE, name))
+                .toList();
     }
 }

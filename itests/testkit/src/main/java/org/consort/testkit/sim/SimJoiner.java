@@ -9,10 +9,14 @@ import org.consort.View;
 /** Brings one process into the group: asks a reachable member again and again, until some view has the process in it. */
 final class SimJoiner {
 
+    /** How long a sponsor waits for a joiner that has lost the link to a member. */
+    private static final long LEASE_NANOS = 1_000 * VirtualClock.MILLI;
+
     private final ProtocolSim sim;
     private final MinimalHost host;
     private final SeededRandom random;
     private Optional<MinimalHost> sponsor = Optional.empty();
+    private long askedNanos;
 
     SimJoiner(ProtocolSim sim, MinimalHost host) {
         this.sim = sim;
@@ -40,7 +44,8 @@ final class SimJoiner {
                 return;
             }
         }
-        if (sponsor.filter(asked -> asked.ended().isPresent()).isPresent()) {
+        boolean isLate = host.now() - askedNanos > LEASE_NANOS;
+        if (sponsor.filter(asked -> isLate || asked.ended().isPresent()).isPresent()) {
             giveUp();
             return;
         }
@@ -50,7 +55,7 @@ final class SimJoiner {
         again();
     }
 
-    /** As a node does whose sponsor has died. The others may have counted this process as a member. */
+    /** As a node does whose sponsor has died or given it up. The others may have counted this process as a member. */
     private void giveUp() {
         sim.crash(host);
         for (MinimalHost member : sim.members()) {
@@ -71,6 +76,7 @@ final class SimJoiner {
         if (linked) {
             Member joiner = new Member(0, host.id(), Map.of("sim", host.id().name()), Map.of());
             sponsor = Optional.of(member);
+            askedNanos = host.now();
             member.simThread().post(() -> member.admit(joiner));
         }
     }

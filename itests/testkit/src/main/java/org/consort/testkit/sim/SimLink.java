@@ -71,7 +71,8 @@ final class SimLink {
             return Offer.ACCEPTED;
         }
         flying.add(wrap(frame));
-        lastArrival = Math.max(lastArrival, network.clock().nowNanos() + delay());
+        lastArrival = Math.max(lastArrival, network.clock().nowNanos() + delay())
+                + network.transmissionNanos(to.id().name(), frame.length());
         long attempt = attempts;
         network.clock().at(lastArrival, () -> arrive(attempt));
         return Offer.ACCEPTED;

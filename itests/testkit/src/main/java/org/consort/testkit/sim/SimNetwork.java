@@ -26,6 +26,8 @@ final class SimNetwork {
     private final Map<Ends, SimLink> links = new LinkedHashMap<>();
     private final Map<Ends, SimLink> accepted = new HashMap<>();
     private final Map<Path, Integer> cuts = new LinkedHashMap<>();
+    private final Set<String> firewalled = new HashSet<>();
+    private final Map<String, Long> bandwidths = new HashMap<>();
     private final Set<FrameInFlight> frames = java.util.Collections.newSetFromMap(new java.util.IdentityHashMap<>());
 
     SimNetwork(VirtualClock clock, SeededRandom random, NetworkConditions conditions, SlabLedger slabs) {
@@ -121,6 +123,21 @@ final class SimNetwork {
         forPath(from, to).forEach(SimLink::cut);
     }
 
+    /** Nodes whose cut paths refuse connections instead of being silent. */
+    Set<String> firewalled() {
+        return firewalled;
+    }
+
+    /** Limits each link to a node; {@link Long#MAX_VALUE} ends the limit. */
+    void throttle(String node, long bytesPerSecond) {
+        bandwidths.put(node, bytesPerSecond);
+    }
+
+    /** For how long a frame occupies a link to this node. */
+    long transmissionNanos(String node, int bytes) {
+        return bytes * 1_000L * VirtualClock.MILLI / bandwidths.getOrDefault(node, Long.MAX_VALUE);
+    }
+
     /** Undoes one cut. */
     void heal(String from, String to) {
         cuts.computeIfPresent(new Path(from, to), (path, count) -> count == 1 ? null : count - 1);
@@ -132,6 +149,7 @@ final class SimNetwork {
     /** Undoes all cuts and restores the capacity of all links. */
     void healAll() {
         conditions = conditions.withoutSpikes();
+        bandwidths.clear();
         for (Path path : new HashSet<>(cuts.keySet())) {
             cuts.remove(path);
             forPath(path.from(), path.to()).forEach(SimLink::healed);

@@ -42,8 +42,8 @@ final class SimNode {
         this.random = sim.context().random.split();
         this.modules = new SimModules(sim, process);
         this.readRandom = new SeededRandom(sim.schedule().seed() ^ name.hashCode());
-        ConsortNode node = ConsortNode.open(
-                NodeSettings.named(name), modules, new SimEnvironment(process, sim.files(), sim.disk(name)));
+        ConsortNode node =
+                ConsortNode.open(NodeSettings.named(name), modules, new SimEnvironment(process, sim.disk(name)));
         GroupSettings settings = sim.plan().group(sim.schedule(), name);
         this.group =
                 node.join(sim.wiped().contains(name) ? settings.with("found", "never") : settings, modules.recorder());

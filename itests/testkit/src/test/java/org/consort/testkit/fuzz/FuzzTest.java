@@ -17,4 +17,10 @@ class FuzzTest {
         AssertionError found = assertThrows(AssertionError.class, () -> Fuzzing.survives(Planted.class, 3_000_000));
         assertTrue(String.valueOf(found.getMessage()).contains("the planted bug"), found.getMessage());
     }
+
+    @Test
+    void an_input_that_takes_too_much_memory_is_found() {
+        AssertionError found = assertThrows(AssertionError.class, () -> Fuzzing.survives(Hoarding.class));
+        assertTrue(String.valueOf(found.getMessage()).contains("OutOfMemoryError"), found.getMessage());
+    }
 }

@@ -80,7 +80,8 @@ public final class GroupCounters {
         values.setRelease(count.ordinal(), value);
     }
 
-    long get(Count count) {
+    /** Any thread. */
+    public long get(Count count) {
         return values.get(count.ordinal());
     }
 

@@ -321,7 +321,7 @@ public final class ReplaceableChannel implements Channel, GroupThread, ChannelHa
     private void run(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             LOG.error("CONSORT-H104 group={} a task on the group's thread failed", request.group(), e);
         }
     }

@@ -5,9 +5,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The text of a {@code .cfg} file, changed where it has to be: comments, order and all other lines stay as they are. */
 final class CfgFile {
+
+    private static final Pattern SPECIAL_IN_KEY = Pattern.compile("[^!-~]|[=:#!\\\\]");
+    private static final Pattern SPECIAL_IN_VALUE = Pattern.compile("[^ -~]|^ | $");
 
     private CfgFile() {}
 
@@ -20,13 +26,15 @@ final class CfgFile {
      */
     static List<String> changed(List<String> lines, Map<String, String> set, Predicate<String> remove) {
         List<String> result = new ArrayList<>();
-        Map<String, String> missing = new TreeMap<>(set);
+        Map<String, String> escaped = new TreeMap<>();
+        set.forEach((key, value) -> escaped.put(escape(key, SPECIAL_IN_KEY), escapeValue(value)));
+        Map<String, String> missing = new TreeMap<>(escaped);
         for (int at = 0; at < lines.size(); ) {
             int end = endOfEntry(lines, at);
             List<String> entry = lines.subList(at, end);
             at = end;
             String key = key(entry.get(0));
-            if (set.containsKey(key)) {
+            if (escaped.containsKey(key)) {
                 String value = missing.remove(key);
                 if (value != null) {
                     result.addAll(value(entry).equals(value) ? entry : List.of(line(key, value)));
@@ -84,6 +92,20 @@ final class CfgFile {
     }
 
     private static String line(String key, String value) {
-        return key + " = " + value.replace("\\", "\\\\");
+        return key + " = " + value;
+    }
+
+    /** Felix File Install removes backslashes twice: when it parses the file, and when it substitutes variables. */
+    private static String escapeValue(String value) {
+        String literal = value.replace("\\", "\\\\").replace("{", "\\{").replace("}", "\\}");
+        return escape(literal.replace("\\", "\\\\"), SPECIAL_IN_VALUE);
+    }
+
+    private static String escape(String text, Pattern special) {
+        return special.matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(found.group()
+                        .chars()
+                        .mapToObj(each -> String.format("\\u%04x", each))
+                        .collect(Collectors.joining())));
     }
 }

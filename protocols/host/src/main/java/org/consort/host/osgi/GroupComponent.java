@@ -49,9 +49,6 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private static final String GROUP_PROPERTY = "consort.group";
     private static final long LEAVE_SECONDS = 6;
     private static final long REPLACE_SECONDS = 8;
-    private static final List<String> OWN_KEYS = List.of("name", "protocol", "transport", "seeds");
-    private static final List<String> PLAIN_KEYS =
-            List.of("name", "protocol", "transport", "seeds", "policy", "found", "abstractions", "workers", "security");
 
     private final BundleContext bundles;
     private final NodeComponent node;
@@ -78,30 +75,26 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
         this.bundles = bundles;
         this.node = node;
         String pid = String.valueOf(configuration.get(Constants.SERVICE_PID));
-        this.stack = new StackConfigSync(read(configuration), new StackConfigWriter(admin, pid));
+        this.stack = new StackConfigSync(GroupConfiguration.read(configuration), new StackConfigWriter(admin, pid));
         node.modules().watch(this);
         came();
     }
 
-    private static GroupSettings read(Map<String, Object> configuration) {
-        Configuration given = new Configuration("org.consort.group", configuration);
-        // Keys with dots are settings of the host, the protocol or a model; they are checked when those are there.
-        given.allowPlain(PLAIN_KEYS);
-        return new GroupSettings(
-                given.required("name"),
-                given.text("protocol", "ring"),
-                given.text("transport", "tcp"),
-                given.list("seeds"),
-                given.without(OWN_KEYS));
-    }
-
-    /** The configuration changed. Another stack is proposed to the group; anything else requires a rejoin. */
+    /** The configuration changed. Another stack is proposed to the group; anything else requires a rejoin. A member ignores and reports an invalid one. */
     @Modified
     public void modified(Map<String, Object> configuration) {
+        boolean isIn = joined().filter(StackConfigSync::isIn).isPresent();
         GroupSettings next;
         try {
-            next = read(configuration);
+            next = GroupConfiguration.read(configuration);
+            if (isIn && !stack.isSameButSeeds(next, node.modules().protocolTypes())) {
+                node.validate(next);
+            }
         } catch (IllegalArgumentException e) {
+            if (isIn) {
+                refuse(configuration, e);
+                return;
+            }
             LOG.error("CONSORT-H701 group={} can't be joined: {}", settings().name(), e.getMessage());
             if (!hasLastCopy()) {
                 wrong = true;
@@ -120,6 +113,15 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             leave();
         }
         came();
+    }
+
+    /** {@code status} finds this message in the log by its text. */
+    private void refuse(Map<String, Object> configuration, IllegalArgumentException why) {
+        LOG.error(
+                "CONSORT-H710 group={} configuration={} is not used: {}. The group continues with its previous settings. Correct the file before the node restarts",
+                settings().name(),
+                configuration.get(Constants.SERVICE_PID),
+                why.getMessage());
     }
 
     /** If this node left now, the group's data would be lost. */

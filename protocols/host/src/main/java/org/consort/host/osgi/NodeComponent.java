@@ -98,6 +98,11 @@ public final class NodeComponent implements Node {
         return bundles.getBundle(0).getState() == org.osgi.framework.Bundle.STOPPING;
     }
 
+    /** See {@link ConsortNode#validate}. */
+    void validate(GroupSettings settings) {
+        node.validate(settings);
+    }
+
     ServiceModuleRegistry modules() {
         return modules;
     }

@@ -74,9 +74,7 @@ final class StackConfigSync {
         boolean isIn = group.filter(StackConfigSync::isIn).isPresent();
         Stack wanted = ConfiguredStack.of(next);
         boolean isSame = isSameRest(before, next, protocols);
-        boolean isSameButSeeds =
-                isSame || isSameRest(before, next.seeds(before.seeds().toArray(String[]::new)), protocols);
-        if (!isSameButSeeds || !isIn) {
+        if (!isSameButSeeds(next, protocols) || !isIn) {
             configured = next;
             return next.equals(before) ? Change.NONE : Change.REJOIN;
         }
@@ -108,6 +106,12 @@ final class StackConfigSync {
         return Change.PROPOSED;
     }
 
+    /** Whether a configuration differs from the present one in its stack and its seeds at most. */
+    synchronized boolean isSameButSeeds(GroupSettings next, List<String> protocols) {
+        return isSameRest(configured, next, protocols)
+                || isSameRest(configured, next.seeds(configured.seeds().toArray(String[]::new)), protocols);
+    }
+
     private void propose(Group in, Stack wanted) {
         LOG.info("group={} configured=\"{}\" is proposed in place of \"{}\"", in.name(), wanted, in.stack());
         open = true;
@@ -122,7 +126,7 @@ final class StackConfigSync {
                         .equals(rest);
     }
 
-    private static boolean isIn(Group one) {
+    static boolean isIn(Group one) {
         return one.state() == Group.State.ACTIVE || one.state() == Group.State.BLOCKED;
     }
 

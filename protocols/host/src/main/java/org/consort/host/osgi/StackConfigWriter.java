@@ -121,7 +121,11 @@ final class StackConfigWriter {
 
     /** Replaces the file atomically: a reader must never see half of it. */
     private static boolean write(Path file, Map<String, String> set, Predicate<String> gone) throws IOException {
-        List<String> lines = Files.readAllLines(file, ANY_BYTES);
+        // A byte order mark would hide the first key.
+        List<String> lines = Files.readString(file, ANY_BYTES)
+                .replaceFirst("^\u00ef\u00bb\u00bf", "")
+                .lines()
+                .toList();
         List<String> next = CfgFile.changed(lines, set, gone);
         if (next.equals(lines)) {
             return false;

@@ -57,6 +57,8 @@ public final class Peer {
     public long lastHeartbeatNanos = Long.MIN_VALUE / 2;
     public long complaintUntilNanos = Long.MIN_VALUE;
     public long accusesUsUntilNanos = Long.MIN_VALUE;
+    /** Until when it counts as a member that suspects another one, or that another one suspects. */
+    public long disputedUntilNanos = Long.MIN_VALUE;
     /** From when on it counts as gone, because a model has ejected it. */
     public long ejectedFromNanos = Long.MAX_VALUE;
 

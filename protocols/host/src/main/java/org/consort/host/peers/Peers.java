@@ -116,7 +116,7 @@ public final class Peers {
                 peer.parting = !peer.departed;
                 peer.untold();
                 peer.slowUntilNanos = Long.MIN_VALUE;
-                if (suspect || peer.ejectedFromNanos != Long.MAX_VALUE) {
+                if (suspect || peer.disputedUntilNanos > nowNanos || peer.ejectedFromNanos != Long.MAX_VALUE) {
                     fell.add(peer.id.name());
                 }
             }

@@ -66,7 +66,7 @@ public final class Callbacks {
     }
 
     /** Whether a callback runs on this thread now. */
-    boolean isCurrentThread() {
+    public boolean isCurrentThread() {
         return Thread.currentThread().equals(runner);
     }
 
@@ -78,7 +78,7 @@ public final class Callbacks {
         try {
             runner = Thread.currentThread();
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             LOG.error("CONSORT-H101 group={} a callback failed; the group continues", group, e);
         } finally {
             runner = null;

@@ -1,7 +1,6 @@
 package org.consort.host.runtime;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -65,7 +64,7 @@ public interface Environment {
     boolean keepsFiles();
 
     /** Where files of this node go: spools of state transfer, divergence files. Made when needed. */
-    Path dataDirectory();
+    DataDirectory dataDirectory();
 
     /** Reports the end of this process to others. */
     CrashReporter crashReporter();

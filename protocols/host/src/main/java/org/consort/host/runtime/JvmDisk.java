@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +27,9 @@ public final class JvmDisk implements Disk, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JvmDisk.class);
     private static final int PIECE_BYTES = 1 << 18;
+
+    /** By real path. A process must not probe its own locks: POSIX releases the lock on a file when the process closes any channel of that file. */
+    private static final Map<Path, JvmDisk> HOLDERS = new ConcurrentHashMap<>();
 
     private final Path directory;
     private @Nullable FileChannel lock;
@@ -66,6 +71,22 @@ public final class JvmDisk implements Disk, AutoCloseable {
         if (lock != null) {
             return;
         }
+        if (HOLDERS.putIfAbsent(directory.toRealPath(), this) != null) {
+            throw new DiskInUseException(where());
+        }
+        try {
+            tryLock();
+        } finally {
+            if (lock == null) {
+                HOLDERS.values().remove(this);
+            }
+        }
+        if (lock == null) {
+            throw new DiskInUseException(where());
+        }
+    }
+
+    private void tryLock() throws IOException {
         FileChannel file =
                 FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
@@ -73,14 +94,11 @@ public final class JvmDisk implements Disk, AutoCloseable {
                 lock = file;
             }
         } catch (OverlappingFileLockException e) {
-            // Another node of this process has it.
+            // A node of this process with another class loader has it.
         } finally {
             if (lock == null) {
                 file.close();
             }
-        }
-        if (lock == null) {
-            throw new DiskInUseException(where());
         }
     }
 
@@ -95,6 +113,7 @@ public final class JvmDisk implements Disk, AutoCloseable {
             } catch (IOException e) {
                 LOG.warn("CONSORT-H408 the lock of {} can't be released before this process ends", directory, e);
             }
+            HOLDERS.values().remove(this);
         }
     }
 

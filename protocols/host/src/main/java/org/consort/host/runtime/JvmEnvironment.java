@@ -12,15 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.Registration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +26,9 @@ import org.slf4j.LoggerFactory;
 public final class JvmEnvironment implements Environment, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JvmEnvironment.class);
-    private static final int MOST_WAITING = 256;
 
     private final SecureRandom random = new SecureRandom();
-    private final Path dataDirectory;
+    private final DataDirectory dataDirectory;
     private final boolean keepsFiles;
     private final ScheduledExecutorService alarms;
     private final Map<String, JvmDisk> disks = new ConcurrentHashMap<>();
@@ -43,7 +39,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
      * @param keepsFiles false if the directory is only a temporary one
      */
     public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles) {
-        this.dataDirectory = dataDirectory;
+        this.dataDirectory = new DataDirectory(dataDirectory);
         this.keepsFiles = keepsFiles;
         this.alarms = Executors.newSingleThreadScheduledExecutor(named("consort-" + nodeName + "-alarms"));
         JvmCrashReporter.INSTANCE.nodeOpened();
@@ -56,17 +52,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public TaskExecutor pool(String name, int threads) {
-        AtomicInteger number = new AtomicInteger();
-        ClassLoader classes = Thread.currentThread().getContextClassLoader();
-        ForkJoinPool.ForkJoinWorkerThreadFactory factory = pool -> {
-            ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
-            thread.setName(name + "-" + number.incrementAndGet());
-            thread.setContextClassLoader(classes);
-            return thread;
-        };
-        // While a task waits for a future, which another task may complete, this pool uses one more thread.
-        return new ThreadExecutor(new ForkJoinPool(
-                threads, factory, null, true, 0, threads + MOST_WAITING, threads, pool -> true, 1, TimeUnit.MINUTES));
+        return new WorkerPool(name, threads, check -> after(WorkerPool.STALL_NANOS, check));
     }
 
     @Override
@@ -130,7 +116,8 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public Disk disk(String group) {
-        return disks.computeIfAbsent(group, name -> new JvmDisk(dataDirectory.resolve("log-" + name)));
+        return disks.computeIfAbsent(
+                group, name -> new JvmDisk(dataDirectory.path().resolve("log-" + name)));
     }
 
     @Override
@@ -139,7 +126,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
-    public Path dataDirectory() {
+    public DataDirectory dataDirectory() {
         return dataDirectory;
     }
 

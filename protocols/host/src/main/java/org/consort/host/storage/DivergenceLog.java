@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.consort.View;
+import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.runtime.PrivateDirectory;
 import org.consort.host.wire.FrameWriter;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Records what this side of a partition orders from the fork on, so that nothing is dropped silently if it has to give
  * way. The group's thread only copies the bytes; they are written on an executor that no task occupies for long.
  *
- * <p>The file is bounded, so that a member that stays silent does not fill the disks of the others. When it gets too long, or the disk
- * takes no more, it is deleted, and this member saves its whole state if it has to give way.
+ * <p>The file is bounded, so that a member that stays silent does not fill the disks of the others. When it gets too long, or would use
+ * space that a log has reserved, it is deleted, and this member saves its whole state if it has to give way.
  *
  * <p>The file: a header {@code [text group][long line][long first index]}, then records
  * {@code [byte 1][long index][int origin][int entries][bytes with their length]} for blocks and {@code [byte 2][view]} for views.
@@ -33,8 +34,10 @@ public final class DivergenceLog {
     /** Length above which a file is not worth its space: the state is saved instead. */
     static final long LIMIT_BYTES = 16L << 20;
 
+    private static final int BUFFER_BYTES = 1 << 16;
+
     private final String group;
-    private final Path directory;
+    private final DataDirectory directory;
     private final TaskExecutor executor;
     private final AtomicLong queuedBytes = new AtomicLong();
     private @Nullable Recording recording;
@@ -46,6 +49,10 @@ public final class DivergenceLog {
         long entries;
         long bytes;
         volatile boolean incomplete;
+        /** This side has yielded, so the file may be the only copy of its entries. */
+        volatile boolean kept;
+        /** How much the executor may write before it checks the free space again. */
+        long allowedBytes;
 
         @Nullable
         OutputStream out;
@@ -56,7 +63,7 @@ public final class DivergenceLog {
         }
     }
 
-    public DivergenceLog(String group, Path directory, TaskExecutor executor) {
+    public DivergenceLog(String group, DataDirectory directory, TaskExecutor executor) {
         this.group = group;
         this.directory = directory;
         this.executor = executor;
@@ -82,7 +89,7 @@ public final class DivergenceLog {
             return;
         }
         String line = Long.toHexString(view.line());
-        Recording begun = new Recording(directory.resolve("divergence-" + group + "-" + line + ".log"), pinned);
+        Recording begun = new Recording(directory.path().resolve("divergence-" + group + "-" + line + ".log"), pinned);
         recording = begun;
         byte[] header = new FrameWriter()
                 .text(group)
@@ -170,8 +177,13 @@ public final class DivergenceLog {
     public boolean keep(BiConsumer<Path, Long> then) {
         Recording kept = recording;
         recording = null;
-        boolean complete = kept != null && !kept.incomplete;
-        if (kept != null && complete) {
+        if (kept == null) {
+            return false;
+        }
+        // Set before the other flag is read: see hasSpace.
+        kept.kept = true;
+        boolean complete = !kept.incomplete;
+        if (complete) {
             long entries = kept.entries;
             executor.execute(() -> {
                 close(kept);
@@ -183,7 +195,7 @@ public final class DivergenceLog {
 
     /** Where the state goes if the entries are not on file. */
     public Path stateFile(View view) {
-        return directory.resolve("divergence-" + group + "-" + Long.toHexString(view.line()) + ".snapshot");
+        return directory.path().resolve("divergence-" + group + "-" + Long.toHexString(view.line()) + ".snapshot");
     }
 
     /** No member is missing any more that may be alive elsewhere. */
@@ -220,8 +232,8 @@ public final class DivergenceLog {
 
     private void begin(Recording begun, byte[] header) {
         try {
-            PrivateDirectory.create(directory);
-            begun.out = new BufferedOutputStream(Files.newOutputStream(begun.path), 1 << 16);
+            PrivateDirectory.create(directory.path());
+            begun.out = new BufferedOutputStream(Files.newOutputStream(begun.path), BUFFER_BYTES);
             write(begun, header);
         } catch (IOException e) {
             LOG.error(
@@ -238,12 +250,33 @@ public final class DivergenceLog {
         if (out == null) {
             return;
         }
+        if (!hasSpace(to, bytes.length)) {
+            delete(to);
+            return;
+        }
         try {
             out.write(bytes);
         } catch (IOException e) {
             LOG.error("CONSORT-H208 group={} divergence={} can't be written any more", group, to.path, e);
             to.incomplete = true;
             delete(to);
+        }
+    }
+
+    private boolean hasSpace(Recording to, int bytes) {
+        to.allowedBytes -= bytes;
+        if (to.allowedBytes >= 0 || to.kept) {
+            return true;
+        }
+        try {
+            directory.checkSpace(bytes + 2L * BUFFER_BYTES);
+            to.allowedBytes = BUFFER_BYTES;
+            return true;
+        } catch (IOException e) {
+            LOG.warn("CONSORT-H208 group={} divergence={} can't be written: {}", group, to.path, e.getMessage());
+            // Either keep() sees this flag and the whole state is saved, or the file is completed.
+            to.incomplete = true;
+            return to.kept;
         }
     }
 

@@ -54,8 +54,9 @@ public final class SnapshotFile {
      * Writes it, without its name yet.
      *
      * @param continues whether older epoch logs belong to the same incarnation, and are still needed
+     * @return its length in bytes
      */
-    public void write(boolean continues, Content content) throws IOException {
+    public long write(boolean continues, Content content) throws IOException {
         disk.delete(name.unfinished());
         try (Disk.Appender appender = disk.create(name.unfinished())) {
             Out out = new Out(appender);
@@ -67,6 +68,7 @@ public final class SnapshotFile {
             content.writeTo(out);
             out.end();
             appender.force();
+            return out.total;
         } catch (IOException | RuntimeException e) {
             disk.delete(name.unfinished());
             throw e;

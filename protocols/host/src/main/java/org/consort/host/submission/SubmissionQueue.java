@@ -154,7 +154,7 @@ public final class SubmissionQueue {
     private Slab[] cut(int target, ByteBuffer payload) {
         try {
             return Fragmenter.cut(target, payload);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             largeDone(payload.remaining());
             throw e;
         }

@@ -168,6 +168,11 @@ public final class ChunkReceiver {
         return known - expected + tail.position();
     }
 
+    /** How many bytes of the stream have arrived. */
+    public long receivedBytes() {
+        return expected;
+    }
+
     /** Repeats the last credit, in case it was lost. To be called at every tick. */
     public void remind() {
         credit();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.PrivateDirectory;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ public final class Spool extends OutputStream {
     private static final int PIECE_BYTES = 1 << 18;
     private static final int MEMORY_LIMIT_BYTES = 1 << 23;
 
-    private final Path directory;
+    private final DataDirectory directory;
     private final long memoryBytes;
     private final List<byte[]> pieces = new ArrayList<>();
     private @Nullable Path path;
@@ -32,12 +33,12 @@ public final class Spool extends OutputStream {
     private long flushed;
 
     /** Creates an empty spool; if it needs a file, that is in this directory. */
-    public Spool(Path directory) {
+    public Spool(DataDirectory directory) {
         this(directory, MEMORY_LIMIT_BYTES);
     }
 
     /** Creates an empty spool that keeps about so much in memory. */
-    public Spool(Path directory, long memoryBytes) {
+    public Spool(DataDirectory directory, long memoryBytes) {
         this.directory = directory;
         this.memoryBytes = memoryBytes;
     }
@@ -73,8 +74,8 @@ public final class Spool extends OutputStream {
 
     private void flushPiece() throws IOException {
         if (file == null && flushed >= memoryBytes) {
-            PrivateDirectory.create(directory);
-            Path created = Files.createTempFile(directory, "transfer", ".spool");
+            PrivateDirectory.create(directory.path());
+            Path created = Files.createTempFile(directory.path(), "transfer", ".spool");
             path = created;
             file = FileChannel.open(
                     created, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
@@ -84,6 +85,7 @@ public final class Spool extends OutputStream {
             pieces.add(open);
             open = new byte[PIECE_BYTES];
         } else {
+            directory.checkSpace(used);
             writeFully(to, ByteBuffer.wrap(open, 0, used));
         }
         flushed += used;

@@ -21,11 +21,15 @@ public sealed interface ForceFrame {
     /** Appends it. */
     FrameWriter write(FrameWriter out);
 
-    /** From the member that was told to force the change: what do you hold, and could you run this stack? */
-    record Ask(long token, long line, Stack stack) implements ForceFrame {
+    /**
+     * From the member that was told to force the change: what do you hold, and could you run this stack?
+     *
+     * @param hasStopped whether submissions wait there, and nothing is ordered
+     */
+    record Ask(long token, long line, boolean hasStopped, Stack stack) implements ForceFrame {
         @Override
         public FrameWriter write(FrameWriter out) {
-            return writeStack(out.int8(1).int64(token).int64(line), stack);
+            return writeStack(out.int8(1).int64(token).int64(line).int8(hasStopped ? 1 : 0), stack);
         }
     }
 
@@ -110,7 +114,7 @@ public sealed interface ForceFrame {
         int kind = in.getByte();
         long token = in.getLong();
         ForceFrame frame = switch (kind) {
-            case 1 -> new Ask(token, in.getLong(), readStack(in));
+            case 1 -> new Ask(token, in.getLong(), in.getFlag(), readStack(in));
             case 2 -> new Offer(token, in.getLong(), in.getLong(), readStanding(in), in.getText(), in.getText());
             case 3 -> new Go(token, in.getLong(), in.getFlag(), in.getFlag(), readStack(in));
             case 4 -> new Done(token, in.getLong(), in.getLong(), in.getLong(), readNames(in), in.getText());

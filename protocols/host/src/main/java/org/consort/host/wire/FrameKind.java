@@ -61,6 +61,9 @@ public final class FrameKind {
     /** The sender's status: {@link MemberReport}. */
     public static final int MEMBER_REPORT = 41;
 
+    /** The sender has failed and ends: [text reason]. Only for operators: no decision depends on it. */
+    public static final int FAILURE = 42;
+
     /** Bytes before the body. */
     public static final int HEADER = Byte.BYTES + Integer.BYTES;
 

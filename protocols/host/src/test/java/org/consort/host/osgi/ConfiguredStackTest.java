@@ -85,4 +85,12 @@ class ConfiguredStackTest {
                 next);
         assertEquals(next, CfgFile.changed(next, Map.of("seeds", "127.0.0.1:7800, 127.0.0.1:7801"), key -> false));
     }
+
+    @Test
+    void a_setting_is_written_as_one_line_of_ascii_without_variables() {
+        Map<String, String> set = Map.of("a", "\n1", "b", "${x}", "c", "€\\", "d=e", "f");
+        List<String> lines = CfgFile.changed(List.of(), set, key -> true);
+        assertEquals(List.of("a = \\u000a1", "b = $\\\\{x\\\\}", "c = \\u20ac\\\\\\\\", "d\\u003de = f"), lines);
+        assertEquals(lines, CfgFile.changed(lines, set, key -> false));
+    }
 }

@@ -21,6 +21,7 @@ class StackConfigSyncTest {
 
     private final List<String> proposed = new ArrayList<>();
     private CompletableFuture<StackOutcome> outcome = new CompletableFuture<>();
+    private Group.State state = Group.State.ACTIVE;
     private Stack runs = ConfiguredStack.of(RING);
     private final StackConfigSync sync = new StackConfigSync(RING, new StackConfigWriter(nobody(), "orders"));
 
@@ -38,7 +39,7 @@ class StackConfigSyncTest {
                 StackConfigSyncTest.class.getClassLoader(),
                 new Class<?>[] {Group.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
-                    case "state" -> Group.State.ACTIVE;
+                    case "state" -> state;
                     case "stack" -> runs;
                     case "name" -> "orders";
                     case "changeStack" -> {
@@ -70,6 +71,15 @@ class StackConfigSyncTest {
         assertEquals(other, sync.configured());
         assertEquals(
                 StackConfigSync.Change.REJOIN, sync.changed(other.with("policy", "last-survivor"), List.of("ring")));
+    }
+
+    /** If it left and joined again, it would give up state that perhaps nobody else has. */
+    @Test
+    void a_blocked_member_stays_when_its_configuration_changes() {
+        sync.joined(group());
+        state = Group.State.BLOCKED;
+
+        assertEquals(StackConfigSync.Change.PROPOSED, sync.changed(QUORUM, List.of("quorum", "ring")));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -148,5 +149,18 @@ class StackConfigWriterTest {
         assertFalse(writer.isOwn(STACKS.get(0)), "somebody wants it back");
         assertFalse(writer.isOwn(STACKS.get(1)));
         assertTrue(Files.readString(file, StandardCharsets.ISO_8859_1).startsWith("# Grüße\nname = orders\n"));
+    }
+
+    @Test
+    void the_file_stays_utf_8_and_a_byte_order_mark_hides_no_key() throws IOException {
+        Files.writeString(file, "\ufeffring.resilience = 1\nsecurity.secrets = schlüssel\n");
+        present.put(FILE, file.toUri().toString());
+
+        new StackConfigWriter(admin(), "orders").show(ORDERS, Stack.of("ring").secured("none"), true);
+
+        Properties written = new Properties();
+        written.load(new StringReader(Files.readString(file)));
+        assertEquals("schlüssel", written.get("security.secrets"));
+        assertFalse(written.toString().contains("resilience"), written::toString);
     }
 }

@@ -3,6 +3,8 @@ package org.consort.host.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.consort.GroupListener;
 import org.consort.Registration;
@@ -39,5 +41,25 @@ class ListenersTest {
         assertEquals(List.of(good), listeners.now());
         registration.close();
         assertEquals(List.of(), listeners.now());
+    }
+
+    /** As Kotlin and some libraries throw them. */
+    @Test
+    void a_checked_exception_that_is_not_declared_keeps_nothing_from_the_others() {
+        listeners.add(new GroupListener() {});
+        listeners.add(new GroupListener() {});
+        List<GroupListener> called = new ArrayList<>();
+
+        listeners.each(listener -> {
+            called.add(listener);
+            ListenersTest.<RuntimeException>throwUndeclared(new IOException("planted"));
+        });
+
+        assertEquals(listeners.now(), called);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> void throwUndeclared(Throwable e) throws E {
+        throw (E) e;
     }
 }

@@ -45,7 +45,8 @@ class SecretFileTest {
 
     @Test
     void comments_and_blank_lines_are_no_secrets() throws IOException {
-        Files.writeString(file, "# of k1 = and k2\n\n  k1=" + SECRET + "\r\n   # more\nk2 =  " + SECRET + "=x= \n");
+        Files.writeString(
+                file, "\ufeff# of k1 = and k2\n\n  k1=" + SECRET + "\r\n   # more\nk2 =  " + SECRET + "=x= \n");
         SecretFile read = SecretFile.read(file);
         assertEquals(Set.of("k1", "k2"), read.names());
         assertArrayEquals(

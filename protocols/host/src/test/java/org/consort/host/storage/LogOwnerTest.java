@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.consort.host.runtime.Disk;
@@ -54,6 +56,45 @@ class LogOwnerTest {
             first.close();
 
             assertEquals(List.of("lock", "one"), second.names());
+        }
+    }
+
+    @Test
+    void another_process_is_refused_even_after_a_second_node_of_this_process_was() throws Exception {
+        try (JvmDisk first = new JvmDisk(folder);
+                JvmDisk second = new JvmDisk(folder.resolve("."))) {
+            first.create("ours").close();
+            assertThrows(DiskInUseException.class, second::names);
+
+            String output = writeFromAnotherProcess();
+
+            assertEquals(List.of("lock", "ours"), first.names());
+            assertTrue(output.contains("DiskInUseException"), output);
+        }
+        String output = writeFromAnotherProcess();
+        assertTrue(Files.exists(folder.resolve("theirs")), output);
+    }
+
+    private String writeFromAnotherProcess() throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process process = new ProcessBuilder(
+                        java,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        OtherProcess.class.getName(),
+                        folder.toString())
+                .redirectErrorStream(true)
+                .start();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    static final class OtherProcess {
+        private OtherProcess() {}
+
+        public static void main(String[] arguments) throws IOException {
+            try (JvmDisk disk = new JvmDisk(Path.of(arguments[0]))) {
+                disk.create("theirs").close();
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ package org.consort.host.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.consort.Delivery;
+import org.consort.host.runtime.DataDirectory;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.junit.jupiter.api.Test;
@@ -37,7 +39,7 @@ class ChunkTransferTest {
     @Test
     void a_spool_gives_back_what_was_written_from_memory_and_from_its_file() throws IOException {
         byte[] all = bytes(12_345_678);
-        try (Spool spool = new Spool(directory)) {
+        try (Spool spool = new Spool(new DataDirectory(directory))) {
             spool.write(all, 0, 10_000_000);
             spool.write(all[10_000_000]);
             spool.write(all, 10_000_001, all.length - 10_000_001);
@@ -74,9 +76,9 @@ class ChunkTransferTest {
     @Test
     void a_stream_arrives_whole_over_a_link_that_loses_and_repeats() throws IOException {
         byte[] snapshot = bytes(3_000_000);
-        Spool spool = new Spool(directory);
+        Spool spool = new Spool(new DataDirectory(directory));
         spool.write(snapshot);
-        Spool target = new Spool(directory);
+        Spool target = new Spool(new DataDirectory(directory));
         Lossy link = new Lossy(snapshot.length, target);
         link.out.spooled(spool);
         for (int i = 1; i <= 500; i++) {
@@ -102,9 +104,9 @@ class ChunkTransferTest {
     @Test
     void a_joiner_asks_for_the_last_chunk_if_that_was_lost() throws IOException {
         byte[] snapshot = bytes(1_000);
-        Spool spool = new Spool(directory);
+        Spool spool = new Spool(new DataDirectory(directory));
         spool.write(snapshot);
-        Lossy link = new Lossy(snapshot.length, new Spool(directory));
+        Lossy link = new Lossy(snapshot.length, new Spool(new DataDirectory(directory)));
         link.out.spooled(spool);
         link.pump();
         link.cut = true;
@@ -122,7 +124,7 @@ class ChunkTransferTest {
     private final class Lossy implements ChunkReceiver.Owner {
         final LogTail tail = new LogTail(
                 Runnable::run,
-                new LogTail.Overflow(Runnable::run, () -> new Spool(directory)),
+                new LogTail.Overflow(Runnable::run, () -> new Spool(new DataDirectory(directory))),
                 new LogTail.Limits(1 << 20, 1 << 20));
         final ChunkSender out = new ChunkSender(
                 Runnable::run, Runnable::run, this::chunk, new ChunkSender.Limits(600_000, 1 << 20), tail);
@@ -174,6 +176,24 @@ class ChunkTransferTest {
         @Override
         public void failed(String why) {
             throw new AssertionError(why);
+        }
+    }
+
+    @Test
+    void a_spool_does_not_use_the_space_that_logs_have_reserved() throws IOException {
+        DataDirectory small = new DataDirectory(directory, () -> 3 << 20);
+        byte[] bytes = new byte[1 << 19];
+        try (Spool spool = new Spool(small, 0)) {
+            small.reserve("orders", 2 << 20);
+            spool.write(bytes);
+
+            small.reserve("users", 1 << 20);
+            IOException refusal = assertThrows(IOException.class, () -> spool.write(bytes));
+            assertTrue(refusal.toString().contains("3072 KiB must stay free for the log"), refusal::toString);
+
+            small.unrestricted().checkSpace(bytes.length);
+            small.release("users");
+            spool.write(bytes);
         }
     }
 }

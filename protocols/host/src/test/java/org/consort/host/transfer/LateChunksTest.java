@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.consort.Delivery;
+import org.consort.host.runtime.DataDirectory;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ class LateChunksTest {
     /** How many bytes the joiner is behind after 200 ticks in which all that is sent arrives. */
     private long lagAfter(int bytes, int burst, int inTime) throws IOException {
         ChunkSender out = sponsor();
-        Spool snapshot = new Spool(folder);
+        Spool snapshot = new Spool(new DataDirectory(folder));
         snapshot.write(new byte[1000], 0, 1000);
         out.spooled(snapshot);
         ChunkReceiver in = joiner();
@@ -81,7 +82,7 @@ class LateChunksTest {
     private ChunkSender sponsor() {
         LogTail tail = new LogTail(
                 Runnable::run,
-                new LogTail.Overflow(Runnable::run, () -> new Spool(folder, 0)),
+                new LogTail.Overflow(Runnable::run, () -> new Spool(new DataDirectory(folder), 0)),
                 new LogTail.Limits(1L << 32, 1 << 26));
         return new ChunkSender(
                 Runnable::run,
@@ -95,6 +96,7 @@ class LateChunksTest {
         ChunkReceiver.Owner owner = new ChunkReceiver.Owner() {
             @Override
             public void credit(Credit credit) {
+                assertEquals(0, credit.repeats(), "a chunk that was only late is requested again");
                 toSponsor.add(credit);
             }
 
@@ -107,7 +109,7 @@ class LateChunksTest {
             }
         };
         ChunkReceiver.Sizes sizes = new ChunkReceiver.Sizes(1000, WINDOW);
-        return new ChunkReceiver(Runnable::run, Runnable::run, owner, new Spool(folder), sizes);
+        return new ChunkReceiver(Runnable::run, Runnable::run, owner, new Spool(new DataDirectory(folder)), sizes);
     }
 
     private void deliver(ChunkReceiver in, int most) {

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
 import java.util.Random;
+import org.consort.host.runtime.DataDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ class LogTailTest {
     private LogTail tail(long limit) {
         LogTail.Overflow overflow = new LogTail.Overflow(executor::add, () -> {
             spools++;
-            return new Spool(directory, 0);
+            return new Spool(new DataDirectory(directory), 0);
         });
         return new LogTail(group::add, overflow, new LogTail.Limits(limit, MEMORY));
     }
@@ -77,7 +78,7 @@ class LogTailTest {
                 (at, end, followed, bytes) -> take(at, bytes, random),
                 LIMITS,
                 tail(1 << 20));
-        Spool snapshot = new Spool(directory);
+        Spool snapshot = new Spool(new DataDirectory(directory));
         snapshot.write(new byte[SNAPSHOT]);
         out.spooled(snapshot);
         int hurry = 1;

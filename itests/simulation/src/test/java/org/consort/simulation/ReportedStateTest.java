@@ -11,6 +11,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.control.machine.ControlFactory;
 import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
 import org.consort.spi.Settings;
 import org.consort.spi.abstraction.Model;
 import org.consort.testkit.sim.ClusterSim;
@@ -18,24 +19,18 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.junit.jupiter.api.Test;
 
-/** A member whose disk fails continues with the others, and reports the failure until the disk works again. */
-class DiskWarningTest {
+/** Members report trouble while it lasts, and only then. */
+class ReportedStateTest {
+
+    private final Hearing hearing = new Hearing();
 
     @Test
     void listeners_hear_of_a_disk_that_fails_and_that_it_works_again() {
-        Hearing hearing = new Hearing();
         Schedule schedule = Schedule.quiet(1, 3)
                 .load(new Schedule.Load(2_000, 20_000, 100, 1))
                 .faults(new Schedule.Timed(500, new Fault.DiskFull("b", 400)));
-        ClusterSim.run(
-                        new ClusterSim.Plan(
-                                List.of(new QuorumFactory()),
-                                List.of(hearing),
-                                Map.of("quorum.storage", "durable"),
-                                Optional.empty(),
-                                true),
-                        schedule)
-                .orThrow("DiskWarningTest");
+
+        runOnDisk(schedule);
 
         List<String> ofB =
                 hearing.heard.stream().filter(one -> one.startsWith("b ACTIVE")).toList();
@@ -44,6 +39,44 @@ class DiskWarningTest {
         assertTrue(ofB.get(1).startsWith("b ACTIVE this member's disk fails: "), ofB::toString);
         assertEquals("b ACTIVE ", ofB.get(2));
         assertTrue(hearing.heard.stream().noneMatch(one -> one.startsWith("a ACTIVE t") || one.contains("BLOCKED")));
+    }
+
+    @Test
+    void a_silent_member_does_not_fill_the_small_disks_of_the_others() {
+        runOnDisk(Schedule.quiet(1, 3)
+                .load(new Schedule.Load(8_000, 10_000, 1_000, 1))
+                .faults(
+                        new Schedule.Timed(0, new Fault.DiskSmall("a", 400_000)),
+                        new Schedule.Timed(0, new Fault.DiskSmall("b", 400_000)),
+                        new Schedule.Timed(100, new Fault.Crash("c", false, -1))));
+
+        assertNeverHeard("disk fails");
+    }
+
+    @Test
+    void nobody_is_blocked_while_nodes_join() {
+        for (long seed = 1; seed <= 10; seed++) {
+            Schedule schedule = Schedule.quiet(seed, 3).faults(new Schedule.Timed(100, new Fault.Join("d")));
+            ClusterSim.run(new ClusterSim.Plan(new RingFactory(), List.of(hearing), Map.of()), schedule)
+                    .orThrow("ReportedStateTest");
+            runOnDisk(schedule);
+        }
+
+        assertNeverHeard("BLOCKED");
+    }
+
+    private void assertNeverHeard(String text) {
+        assertTrue(hearing.heard.contains("b ACTIVE "));
+        assertEquals(
+                List.of(),
+                hearing.heard.stream().filter(one -> one.contains(text)).toList());
+    }
+
+    private void runOnDisk(Schedule schedule) {
+        Map<String, String> settings = Map.of("quorum.storage", "durable", "storage.log.bytes", "100000");
+        ClusterSim.Plan plan =
+                new ClusterSim.Plan(List.of(new QuorumFactory()), List.of(hearing), settings, Optional.empty(), true);
+        ClusterSim.run(plan, schedule).orThrow("ReportedStateTest");
     }
 
     /** Listens to each group from the start. */

@@ -1,0 +1,50 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A group of two admits a third node, and the member that does not serve the joiner crashes meanwhile. The others continue, whichever frame was its last one. */
+class DeathWhileAdmittingTest {
+
+    private static final int RUNS = 150;
+    private static final int JOIN_MILLIS = 1_000;
+    /** For so long, the joiner hears only the other member, which then serves it. */
+    private static final int CUT_MILLIS = 200;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void the_others_continue(String dying) {
+        for (ProtocolFactory protocol : List.of(new RingFactory(), new QuorumFactory())) {
+            for (int seed = 1; seed <= RUNS; seed++) {
+                int sends = 6 + seed % 14;
+                Schedule schedule = Schedule.quiet(seed, 2)
+                        .load(new Schedule.Load(6_000, 20_000, 100, 1))
+                        .faults(
+                                new Schedule.Timed(JOIN_MILLIS - 1, new Fault.Cut(dying, "c", CUT_MILLIS)),
+                                new Schedule.Timed(JOIN_MILLIS, new Fault.Join("c")),
+                                new Schedule.Timed(
+                                        JOIN_MILLIS + CUT_MILLIS,
+                                        new Fault.CrashAtSend(dying, sends, seed % 4 > 1, true)));
+                SimResult result = ClusterSim.run(new ClusterSim.Plan(protocol, List.of(), Map.of()), schedule);
+                String run = protocol.type() + ", dead after " + sends + " frames, seed " + seed;
+                result.orThrow(run);
+                long delivered = result.history().all(Event.Delivered.class).stream()
+                        .filter(event -> event.at().name().equals("c"))
+                        .count();
+                assertTrue(delivered > 100, run + ": the joiner has " + delivered + " messages");
+            }
+        }
+    }
+}

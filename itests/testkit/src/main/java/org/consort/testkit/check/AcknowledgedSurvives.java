@@ -1,0 +1,139 @@
+package org.consort.testkit.check;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.Delivery;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.View;
+import org.consort.testkit.check.ViewSegment.ViewId;
+
+/**
+ * If only a minority of a view dies before the next view, nothing acknowledged is lost: every member has it in its state at the end of the run. With
+ * logs on disk, any number may die. How a member got its state does not matter, and neither does the line that it is on.
+ *
+ * <p>A group can't weaken the promise by shrinking. A view replaces the previous one here only if the members that stay outnumber the living members
+ * that it leaves out. Nothing is promised to an operator who lets two sides continue, by force or with the policy {@code last-survivor}.
+ */
+public final class AcknowledgedSurvives implements Property {
+
+    @Override
+    public Optional<String> violation(History history) {
+        if (history.rules().divergent()) {
+            return Optional.empty();
+        }
+        Set<SubmissionTag> promised = new LinkedHashSet<>();
+        Deaths deaths = new Deaths();
+        States states = new States();
+        for (Event event : history.events()) {
+            deaths.take(event);
+            states.take(event);
+            if (!history.rules().durable() && !deaths.areMinority()) {
+                promised.clear();
+            } else if (event instanceof Event.Settled settled
+                    && settled.tag().level() == Delivery.ATOMIC
+                    && settled.outcome() instanceof Outcome.Acknowledged) {
+                promised.add(settled.tag());
+            } else if (event instanceof Event.Stood end && end.rest() == Event.Rest.SETTLED) {
+                Set<SubmissionTag> lost = new LinkedHashSet<>(promised);
+                lost.removeAll(states.contentAt(end.at()));
+                if (!lost.isEmpty()) {
+                    return Optional.of(end.at() + " lacks " + lost.size() + " acknowledged submissions, first "
+                            + lost.iterator().next());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a group in memory may have lost its state: at least half of its last view has died or left. */
+    public static boolean permitsLoss(History history) {
+        Deaths deaths = new Deaths();
+        history.events().forEach(deaths::take);
+        return !deaths.areMinority();
+    }
+
+    /** The view that the promise refers to, and who has died or left. */
+    private static final class Deaths {
+        private final Set<ViewId> views = new HashSet<>();
+        private final Set<MemberId> known = new HashSet<>();
+        private final Set<MemberId> dead = new HashSet<>();
+        private Optional<View> view = Optional.empty();
+        private boolean areMinority = true;
+
+        void take(Event event) {
+            known.add(event.at());
+            if (event instanceof Event.Began began) {
+                enter(began.view());
+            } else if (event instanceof Event.Installed installed) {
+                enter(installed.view());
+            } else if (event instanceof Event.Leaving
+                    || event instanceof Event.Ended ended && ended.how() != Event.How.EXCLUDED) {
+                // The state that the node has retained from earlier incarnations dies, too.
+                known.stream().filter(id -> id.name().equals(event.at().name())).forEach(dead::add);
+            } else {
+                return;
+            }
+            areMinority = view.isEmpty() || 2 * living(view.get()) > view.get().size();
+        }
+
+        boolean areMinority() {
+            return areMinority;
+        }
+
+        private void enter(View next) {
+            if (views.add(ViewId.of(next))
+                    && view.map(last -> replaces(next, last)).orElse(true)) {
+                view = Optional.of(next);
+            }
+        }
+
+        /** Compares by name, since a node may have joined again in between. */
+        private boolean replaces(View next, View last) {
+            long stay = last.members().stream()
+                    .filter(member -> next.member(member.name()).isPresent())
+                    .count();
+            long leftOut = last.members().stream()
+                    .filter(member -> next.member(member.name()).isEmpty() && !dead.contains(member.id()))
+                    .count();
+            return stay > leftOut && (next.line() != last.line() || next.number() > last.number());
+        }
+
+        private long living(View of) {
+            return of.members().stream()
+                    .filter(member -> !dead.contains(member.id()))
+                    .count();
+        }
+    }
+
+    /** What the state of each process contains. A digest names one sequence of submissions, whichever process has applied them. */
+    private static final class States {
+        private record Step(long before, SubmissionTag tag) {}
+
+        private final Map<MemberId, Long> current = new HashMap<>();
+        private final Map<Long, Step> steps = new HashMap<>();
+
+        void take(Event event) {
+            if (event instanceof Event.Adopted adopted) {
+                current.put(event.at(), adopted.state());
+            } else if (event instanceof Event.Delivered delivered
+                    && delivered.tag().level() == Delivery.ATOMIC) {
+                steps.putIfAbsent(delivered.state(), new Step(current.getOrDefault(event.at(), 0L), delivered.tag()));
+                current.put(event.at(), delivered.state());
+            }
+        }
+
+        Set<SubmissionTag> contentAt(MemberId process) {
+            Set<SubmissionTag> content = new HashSet<>();
+            Step step = steps.get(current.getOrDefault(process, 0L));
+            while (step != null && content.add(step.tag())) {
+                step = steps.get(step.before());
+            }
+            return content;
+        }
+    }
+}

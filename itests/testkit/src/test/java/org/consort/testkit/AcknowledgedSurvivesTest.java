@@ -1,0 +1,86 @@
+package org.consort.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.View;
+import org.consort.testkit.check.AcknowledgedSurvives;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.check.History;
+import org.consort.testkit.check.SubmissionTag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Three members, of which a acknowledges two submissions. In the end, c continues on a new line with a state that has one or both. */
+class AcknowledgedSurvivesTest {
+
+    private static final MemberId A = new MemberId("a", 1);
+    private static final MemberId B = new MemberId("b", 1);
+    private static final MemberId C = new MemberId("c", 1);
+
+    @Test
+    void a_state_with_all_submissions_passes() {
+        assertFalse(isCaught(history(false, crash(A)), 2));
+    }
+
+    @Test
+    void a_loss_after_the_death_of_a_minority_is_caught() {
+        assertTrue(isCaught(history(false, crash(A)), 1));
+    }
+
+    @Test
+    void a_view_of_one_that_leaves_out_living_members_excuses_nothing() {
+        History history = history(false, new Event.Installed(A, view(1, 2, A), 2), crash(A));
+
+        assertFalse(AcknowledgedSurvives.permitsLoss(history));
+        assertTrue(isCaught(history, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void only_a_durable_group_has_to_survive_the_death_of_a_majority(boolean durable) {
+        assertEquals(durable, isCaught(history(durable, crash(A), crash(B)), 1));
+    }
+
+    private static History history(boolean durable, Event... then) {
+        History history = new History(new History.Rules(false, false, durable, false));
+        history.add(new Event.Began(A, view(1, 1, A, B, C)));
+        for (long number = 1; number <= 2; number++) {
+            SubmissionTag tag = new SubmissionTag(A, Delivery.ATOMIC, number);
+            history.add(new Event.Delivered(A, tag, number, 1, 1, number));
+            history.add(new Event.Settled(
+                    A, tag, new Outcome.Acknowledged(new Receipt(1, number), ByteBuffer.allocate(0))));
+        }
+        List.of(then).forEach(history::add);
+        return history;
+    }
+
+    private static boolean isCaught(History history, long submissions) {
+        history.add(new Event.Adopted(C, submissions, submissions));
+        history.add(new Event.Began(C, view(2, 3, C)));
+        history.add(new Event.Stood(C, Event.Rest.SETTLED, ""));
+        return new AcknowledgedSurvives().violation(history).isPresent();
+    }
+
+    private static Event crash(MemberId member) {
+        return new Event.Ended(member, Event.How.CRASHED);
+    }
+
+    private static View view(long line, long number, MemberId... ids) {
+        List<Member> members = Arrays.stream(ids)
+                .map(id -> new Member(List.of(A, B, C).indexOf(id), id, Map.of(), Map.of()))
+                .toList();
+        return new View(line, number, number, View.Policy.MAJORITY, List.of(), 3, members);
+    }
+}

@@ -1,0 +1,19 @@
+package org.consort.testkit.fuzz;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keeps whatever a single input makes it allocate, until the heap is full. */
+public final class Hoarding {
+
+    private Hoarding() {}
+
+    /** Runs one input. */
+    public static void fuzzerTestOneInput(byte[] bytes) {
+        List<byte[]> kept = new ArrayList<>();
+        while (kept.size() < 100_000) {
+            kept.add(new byte[1 << 20]);
+        }
+        throw new IllegalStateException("100 GB fit into the heap, with " + bytes.length + " bytes of input");
+    }
+}

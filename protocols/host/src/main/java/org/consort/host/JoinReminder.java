@@ -1,0 +1,45 @@
+package org.consort.host;
+
+import java.io.PrintStream;
+import java.util.concurrent.TimeUnit;
+import org.consort.Group;
+import org.consort.host.runtime.Environment;
+import org.slf4j.LoggerFactory;
+
+/** Prints why a node waits for its group, where there is no SLF4J provider and so no log that says it. */
+final class JoinReminder {
+
+    private static final long FIRST_SECONDS = 10;
+    private static final long PAUSE_SECONDS = 60;
+
+    private final Group group;
+    private final Environment environment;
+    private final PrintStream out;
+
+    JoinReminder(Group group, Environment environment, PrintStream out) {
+        this.group = group;
+        this.environment = environment;
+        this.out = out;
+    }
+
+    /** Whether SLF4J drops everything. */
+    static boolean isNeeded() {
+        return LoggerFactory.getILoggerFactory().getClass().getSimpleName().equals("NOPLoggerFactory");
+    }
+
+    void begin() {
+        after(FIRST_SECONDS);
+    }
+
+    private void after(long seconds) {
+        environment.after(TimeUnit.SECONDS.toNanos(seconds), this::remind);
+    }
+
+    private void remind() {
+        if (group.state() == Group.State.JOINING) {
+            out.println("Consort: this node is not in group '" + group.name() + "' yet: " + group.why()
+                    + ". To see the log, add an SLF4J provider to the class path, for example slf4j-simple.");
+            after(PAUSE_SECONDS);
+        }
+    }
+}
