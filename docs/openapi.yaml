@@ -151,14 +151,15 @@ paths:
       operationId: streamEvents
       summary: What happens in the group, as it happens
       description: >
-        A line of JSON for each event; or Server-Sent Events, whose data is the same, for a client that accepts text/event-stream. The id of such an event is its receipt,
-        as `after` takes it. The stream ends when the client is too slow, with an event that says so.
+        A line of JSON for each event; or Server-Sent Events, whose data is the same, for a client that accepts text/event-stream. The id of such an event is its receipt and its line,
+        as `after` takes it. Where events are missing, the stream has the event `compacted`.
       parameters:
         - name: after
           in: query
           description: >
             The receipt of the last event that was seen, as EPOCH:INDEX: the stream goes on behind it. A browser sends it by itself, as Last-Event-ID.
-          schema: { type: string, pattern: "^[0-9]+:[0-9]+$" }
+            With the line of the last view, as EPOCH:INDEX:LINE, the node can always tell if the group was founded again.
+          schema: { type: string, pattern: "^[0-9]+:[0-9]+(:[0-9a-f]{1,16})?$" }
       responses:
         "200":
           description: Events without end

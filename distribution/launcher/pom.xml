@@ -19,6 +19,12 @@
       <artifactId>consort-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The doctor greets seeds at the group's security level. -->
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-host</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>
@@ -102,7 +108,12 @@
       <artifactId>aeron-driver</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- The doctor's tests use this transport. -->
+    <!-- The doctor's tests use this protocol and this transport. -->
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-ring</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-tcp</artifactId>

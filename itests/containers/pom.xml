@@ -76,6 +76,21 @@
       <artifactId>consort-services</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-memory</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-control</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-equilibrium</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Reads the files for Kubernetes. -->
     <dependency>
       <groupId>org.yaml</groupId>

@@ -5,6 +5,7 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URI;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.servlet.context.ServletContextHelper;
 import org.osgi.service.servlet.whiteboard.Preprocessor;
@@ -27,41 +29,52 @@ final class AccessFilter implements Preprocessor {
     /** Probes have no credentials and may use any host name for a pod. The answers contain no names of members. */
     private static final Set<String> OPEN = Set.of("/health/live", "/health/ready", "/health/healthy");
 
+    private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
+
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private final Set<String> names = new TreeSet<>(LOOPBACK);
     private final Set<String> given = new TreeSet<>();
     private final boolean asks;
     private final TokenFile tokens;
+    private final AuditLog audit;
+    private final Consumer<ServletRequest> admitted;
 
     /**
      * Requires a token for all requests only if {@code credentials} is configured. Otherwise a token is still
      * recognised, for the requests that require one: see {@link #unknown}.
      */
-    AccessFilter(HttpSettings settings, TokenFile tokens) {
+    AccessFilter(HttpSettings settings, TokenFile tokens, AuditLog audit, Consumer<ServletRequest> admitted) {
         names.add(settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host());
         settings.names().forEach(name -> given.add(name.toLowerCase(Locale.ROOT)));
         names.addAll(given);
         this.asks = settings.credentials().isPresent();
         this.tokens = tokens;
+        this.audit = audit;
+        this.admitted = admitted;
     }
 
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
+        HttpServletRequest asked = (HttpServletRequest) request;
         try {
-            if (!OPEN.contains(((HttpServletRequest) request).getRequestURI())) {
-                check((HttpServletRequest) request);
+            if (!OPEN.contains(asked.getRequestURI())) {
+                asked = check(asked);
+                admitted.accept(asked);
             }
         } catch (Problem e) {
-            e.response().send((HttpServletResponse) response);
+            ApiResponse refusal = e.response();
+            audit.denied(asked, refusal.status());
+            refusal.send((HttpServletResponse) response);
             return;
         }
         ((HttpServletResponse) response).setHeader("X-Frame-Options", "SAMEORIGIN");
-        chain.doFilter(request, response);
+        chain.doFilter(asked, response);
     }
 
-    private void check(HttpServletRequest request) {
+    /** Returns the request with the client's name and role. */
+    private HttpServletRequest check(HttpServletRequest request) {
         String host = request.getHeader("Host");
         if (host == null || !asks && !names.contains(nameOf(host))) {
             throw new Problem(
@@ -81,12 +94,34 @@ final class AccessFilter implements Preprocessor {
                 && !request.getMethod().equals("GET")) {
             throw new Problem(Problem.FORBIDDEN, "wrong-origin", "a page from elsewhere has no access to groups");
         }
-        Optional<String> user = user(request.getHeader("Authorization"));
-        // Servlets get it from 'getRemoteUser'.
-        user.ifPresent(name -> request.setAttribute(ServletContextHelper.REMOTE_USER, name));
-        if (asks && user.isEmpty()) {
-            throw unknown("");
+        Optional<TokenFile.Client> client = client(request.getHeader("Authorization"));
+        if (client.isEmpty()) {
+            if (asks) {
+                throw unknown("");
+            }
+            return request;
         }
+        Role role = client.get().role();
+        if (role == Role.READ && !READING.contains(request.getMethod())) {
+            throw lacks(Role.WRITE);
+        }
+        // Servlets get it from 'getRemoteUser'.
+        request.setAttribute(ServletContextHelper.REMOTE_USER, client.get().name());
+        return new HttpServletRequestWrapper(request) {
+            @Override
+            public boolean isUserInRole(String name) {
+                return Role.of(name).filter(role::includes).isPresent();
+            }
+        };
+    }
+
+    /** The response to a client whose token has too few rights. */
+    static Problem lacks(Role role) {
+        return new Problem(
+                Problem.FORBIDDEN,
+                "wrong-role",
+                "this needs a token with the role '" + role.label()
+                        + "': see the lines NAME:ROLE = TOKEN in the file of credentials");
     }
 
     /** The response to a request without a valid token, with an optional reason why one is required. */
@@ -99,8 +134,8 @@ final class AccessFilter implements Preprocessor {
                 .header("WWW-Authenticate", "Basic realm=\"consort\"");
     }
 
-    private Optional<String> user(@Nullable String authorization) {
-        return authorization == null ? Optional.empty() : tokens.user(authorization);
+    private Optional<TokenFile.Client> client(@Nullable String authorization) {
+        return authorization == null ? Optional.empty() : tokens.client(authorization);
     }
 
     /** The host name in a {@code Host} header, without the port. */

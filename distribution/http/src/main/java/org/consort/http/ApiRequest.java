@@ -76,10 +76,26 @@ final class ApiRequest {
 
     /** Refuses a request without a valid token, on the loopback too, since this needs more rights than everybody there has. */
     void wantToken(String why) {
-        if (request.getRemoteUser() == null) {
+        if (request.getRemoteUser() != null) {
+            wantRole(Role.OPERATE);
+        } else {
             throw AccessFilter.unknown(
                     why
                             + ", so this is for those who know one of the container's tokens, by default in data/http-tokens of its home: ");
+        }
+    }
+
+    /** Whether a client without a token could read one: it runs as the user of this process, or as root. */
+    boolean isOwn() {
+        return request.getRemoteUser() == null
+                && request.getHeader("X-Forwarded-For") == null
+                && ClientConnection.of(request).isOwn();
+    }
+
+    /** Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see {@link #wantToken}. */
+    void wantRole(Role role) {
+        if (request.getRemoteUser() != null && !request.isUserInRole(role.label())) {
+            throw AccessFilter.lacks(role);
         }
     }
 

@@ -6,6 +6,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import org.consort.Group;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers requests. A request has a thread only while a handler works on it or waits for its group: see {@link Exchange}. The number of these is limited, so
@@ -14,16 +16,20 @@ import org.consort.Group;
 final class ApiServlet extends HttpServlet {
 
     private static final long serialVersionUID = 1L;
+    private static final Logger LOG = LoggerFactory.getLogger(ApiServlet.class);
     private static final byte[] NO_BODY = {};
+    private static final long STOP_MILLIS = 2_000;
 
     private final transient ApiRequest.ServerContext serverContext;
     private final transient EventStreams streams;
     private final transient Routes routes;
+    private final transient AuditLog audit;
     private final transient Semaphore room;
-    private final transient Semaphore memory = Exchange.memory();
+    private final transient Exchanges exchanges = new Exchanges();
     private final transient Semaphore reserve = new Semaphore(HttpListener.RESERVED_THREADS);
 
-    ApiServlet(HttpSettings.Bounds bounds) {
+    ApiServlet(HttpSettings.Bounds bounds, AuditLog audit) {
+        this.audit = audit;
         this.serverContext = new ApiRequest.ServerContext(new GroupTracker(), new SchedulerTracker(), bounds);
         this.streams = new EventStreams(bounds);
         this.routes = new Routes(streams);
@@ -32,12 +38,19 @@ final class ApiServlet extends HttpServlet {
 
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        if (exchanges.isStopping()) {
+            Refusals.stopping().response().send(response);
+            return;
+        }
+        exchanges.begin();
         try {
             Routes.Found found = routes.find(request.getMethod(), request.getRequestURI());
             if (streams.isFor(found.route(), request)) {
-                streams.serve(new ApiRequest(request, found, NO_BODY, serverContext), request, response);
-            } else if (BodyReader.hasBody(request)) {
-                Exchange exchange = Exchange.begin(request, response, memory);
+                ApiRequest asked = new ApiRequest(request, found, NO_BODY, serverContext);
+                asked.wantRole(found.route().role());
+                streams.serve(asked, request, response);
+            } else if (!found.route().method().equals("GET") && BodyReader.hasBody(request)) {
+                Exchange exchange = exchanges.begin(request, response);
                 var unused = BodyReader.read(exchange, request, serverContext.bounds())
                         .thenApply(body -> answer(request, found, body))
                         .exceptionally(failure -> Problem.of(failure).response())
@@ -47,18 +60,28 @@ final class ApiServlet extends HttpServlet {
                 if (answer.content() instanceof StreamedBody stream) {
                     stream.run(response);
                 } else {
-                    Exchange.begin(request, response, memory).send(answer);
+                    exchanges.begin(request, response).send(answer);
                 }
             }
         } catch (Problem e) {
-            e.response().send(response);
+            ApiResponse refusal = e.response();
+            audit.responded(request, Role.READ, refusal.status());
+            refusal.send(response);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             stopping().send(response);
+        } finally {
+            exchanges.end();
         }
     }
 
     private ApiResponse answer(HttpServletRequest request, Routes.Found found, byte[] body) {
+        ApiResponse response = response(request, found, body);
+        audit.responded(request, found.route().role(), response.status());
+        return response;
+    }
+
+    private ApiResponse response(HttpServletRequest request, Routes.Found found, byte[] body) {
         Route route = found.route();
         Semaphore permits = route.load() == Route.Load.OPERATOR ? reserve : room;
         boolean waits = route.load() != Route.Load.LOCAL;
@@ -71,7 +94,9 @@ final class ApiServlet extends HttpServlet {
                     .response();
         }
         try {
-            return route.handler().response(new ApiRequest(request, found, body, serverContext));
+            ApiRequest asked = new ApiRequest(request, found, body, serverContext);
+            asked.wantRole(route.role());
+            return route.handler().response(asked);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return stopping();
@@ -104,9 +129,12 @@ final class ApiServlet extends HttpServlet {
         return serverContext.schedulers();
     }
 
-    /** Ends all event streams. */
+    /** Ends all event streams, and waits a little for the responses to other requests. */
     void close() {
         streams.close();
         serverContext.groups().pulses().close();
+        if (!exchanges.stop(STOP_MILLIS)) {
+            LOG.info("the server stops although some requests have no response yet");
+        }
     }
 }

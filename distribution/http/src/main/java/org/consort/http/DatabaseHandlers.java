@@ -58,6 +58,7 @@ final class DatabaseHandlers {
     }
 
     private static ApiResponse create(ApiRequest request) throws InterruptedException {
+        protectJobs(request, request.variable("table"));
         long quota = request.fields().numberIf("quotaBytes").orElse(TableInfo.QUOTA_BYTES);
         Database database = request.model(Database.class);
         return acked(Replies.done(request, () -> database.create(request.variable("table"), quota)));

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -30,14 +31,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventBuffer implements GroupListener {
 
-    static final int MOST_EVENTS = 16_384;
-    static final long MOST_BYTES = 16 << 20;
-    private static final int EVENT_BYTES = 256;
+    static final int MOST_BYTES = 16 << 20;
+    static final int EVENT_BYTES = 256;
+    private static final int MOST_LINES = 1024;
 
     private final Group group;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition more = lock.newCondition();
     private final TreeMap<Long, GroupEvent> events = new TreeMap<>();
+
+    /** The lines of the history that this node is in, by the index of their first known view. */
+    private final TreeMap<Long, Long> lines = new TreeMap<>();
+
     private long next;
     private long bytes;
 
@@ -115,10 +120,32 @@ final class EventBuffer implements GroupListener {
             if (away) {
                 forgetBefore(at);
             }
+            noteLine(installed);
         } finally {
             lock.unlock();
         }
         put(new GroupEvent(at, "view", EVENT_BYTES * (1 + installed.size()), () -> facts));
+    }
+
+    private void noteLine(View installed) {
+        if (lines.isEmpty() || lines.lastEntry().getValue() != installed.line()) {
+            lines.tailMap(installed.index()).clear();
+            lines.put(installed.index(), installed.line());
+        }
+        if (lines.size() > MOST_LINES) {
+            lines.pollFirstEntry();
+        }
+    }
+
+    /** The id of an event at this position. It has no line if that is not known here. */
+    EventId id(Receipt at) {
+        lock.lock();
+        try {
+            Map.Entry<Long, Long> line = lines.floorEntry(at.index());
+            return new EventId(at, line == null ? OptionalLong.empty() : OptionalLong.of(line.getValue()));
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static List<String> others(View of, @Nullable View than) {
@@ -158,7 +185,7 @@ final class EventBuffer implements GroupListener {
             last = event.at();
             events.put(next++, event);
             bytes += event.bytes();
-            while (events.size() > MOST_EVENTS || bytes > MOST_BYTES && events.size() > 1) {
+            while (bytes > MOST_BYTES && events.size() > 1) {
                 forgetFirst();
             }
             more.signalAll();
@@ -176,6 +203,9 @@ final class EventBuffer implements GroupListener {
     private void forgetBefore(Receipt receipt) {
         away = false;
         events.clear();
+        lines.clear();
+        // A position without an event: readers that wait there find out that events are missing.
+        next++;
         bytes = 0;
         complete = Optional.of(receipt);
     }

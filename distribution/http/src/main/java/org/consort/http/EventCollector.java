@@ -1,5 +1,6 @@
 package org.consort.http;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,7 @@ import org.consort.View;
  */
 final class EventCollector implements GroupListener {
 
+    private static final Duration BEGINS = Duration.ofSeconds(1);
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Group group;
@@ -52,8 +54,11 @@ final class EventCollector implements GroupListener {
         }
     }
 
-    /** Registers a reader. Waits until it is known from where on the buffer is complete. */
-    void open(ApiRequest request) throws InterruptedException {
+    /**
+     * Registers a reader. Waits until it is known from where on the buffer is complete. A blocked group can't say that, and a reader that continues nowhere does
+     * not wait long for it.
+     */
+    void open(ApiRequest request, boolean continues) throws InterruptedException {
         CompletableFuture<Boolean> known;
         lock.lock();
         try {
@@ -62,7 +67,7 @@ final class EventCollector implements GroupListener {
         } finally {
             lock.unlock();
         }
-        request.await(known);
+        request.await(known, continues ? request.timeout() : BEGINS);
     }
 
     /** Starts to fill the event buffer if necessary, and asks the group from where on it is complete until that is known. */

@@ -12,10 +12,13 @@ import java.util.concurrent.TimeUnit;
 import org.consort.Receipt;
 
 /**
- * One client's stream of events: a line of JSON for each or, if the client asks for them, Server-Sent Events. It has no queue. If a client is too
- * slow for the event buffer, it gets an event that says so, and the stream ends.
+ * One client's stream of events: a line of JSON for each or, if the client asks for them, Server-Sent Events. It has no queue. Where events are missing, since
+ * this node was not in the group or the client is too slow for the event buffer, the stream says so.
  */
 final class EventStream {
+
+    /** The position of a client that has seen nothing of the present history. */
+    static final Receipt NOTHING = new Receipt(-1, -1);
 
     private static final int BATCH = 256;
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -31,21 +34,26 @@ final class EventStream {
         this.sentEvents = String.valueOf(request.getHeader("Accept")).contains(SENT_EVENTS);
     }
 
-    /** Writes events until the client disconnects, is too slow, or no more events will come. */
+    /** Writes events until the client disconnects or no more events will come. */
     void run(Optional<Receipt> seen) throws IOException, InterruptedException {
         response.setContentType(sentEvents ? SENT_EVENTS : "application/x-ndjson");
         response.setCharacterEncoding("UTF-8");
         response.setHeader("Cache-Control", "no-store");
-        Receipt last = seen.orElse(new Receipt(-1, -1));
+        Receipt last = seen.orElse(NOTHING);
+        EventId resumed = events.id(last);
         long position = begin(seen);
+        // The first event may come much later.
+        response.flushBuffer();
         while (!events.isClosed()) {
             Optional<List<GroupEvent>> batch = events.read(position, BATCH, QUIET_NANOS);
             if (batch.isEmpty()) {
-                write(
-                        compacted(
-                                "this reader was too slow: what came next is kept no longer. Ask for the state, and come back"));
-                response.flushBuffer();
-                return;
+                position = events.first();
+                if (!resumed.equals(events.id(last))) {
+                    // This node is back in another history, which may use the same receipts again.
+                    last = NOTHING;
+                }
+                write(compacted("this node was out of the group, or this reader was too slow. Read the state again"));
+                continue;
             }
             for (GroupEvent event : batch.get()) {
                 if (event.isAfter(last)) {
@@ -71,8 +79,10 @@ final class EventStream {
         if (next.isPresent()) {
             return next.get();
         }
-        write(compacted(
-                "what came after " + seen.get() + " is kept no longer, or was never heard here. Ask for the state"));
+        String why = seen.get().equals(NOTHING)
+                ? "this node can't find that event in its history: the group may have been founded again"
+                : "what came after " + seen.get() + " is kept no longer, or was never received here";
+        write(compacted(why + ". Read the state again"));
         return events.first();
     }
 
@@ -84,7 +94,7 @@ final class EventStream {
         ServletOutputStream out = response.getOutputStream();
         byte[] json = Json.write(event.content());
         if (sentEvents) {
-            out.write(("id: " + event.at() + "\nevent: " + event.type() + "\ndata: ")
+            out.write(("id: " + events.id(event.at()) + "\nevent: " + event.type() + "\ndata: ")
                     .getBytes(StandardCharsets.US_ASCII));
             out.write(json);
             out.write('\n');

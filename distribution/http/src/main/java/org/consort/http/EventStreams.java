@@ -8,11 +8,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.consort.Group;
+import org.consort.Outcome;
 import org.consort.Receipt;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The open event streams, and the event buffers that they read. */
 final class EventStreams {
 
+    private static final Logger LOG = LoggerFactory.getLogger(EventStreams.class);
     private static final String PATH = "/v1/groups/{group}/events";
 
     private final Map<Group, EventCollector> collectors = new ConcurrentHashMap<>();
@@ -46,11 +50,11 @@ final class EventStreams {
         return route.path().equals(PATH) && request.getMethod().equals("GET");
     }
 
-    /** Writes events until the client disconnects, is too slow, or the server stops. Runs on the request's thread. */
+    /** Writes events until the client disconnects or the server stops. Runs on the request's thread. */
     void serve(ApiRequest apiRequest, HttpServletRequest request, HttpServletResponse response)
-            throws IOException, InterruptedException {
+            throws InterruptedException {
         Group group = apiRequest.group();
-        Optional<Receipt> seen = seen(apiRequest, request);
+        Optional<EventId> seen = seen(apiRequest, request);
         if (!room.tryAcquire()) {
             throw new Problem(
                             Problem.UNAVAILABLE,
@@ -60,9 +64,13 @@ final class EventStreams {
         }
         try {
             EventCollector collector = collectors.computeIfAbsent(group, EventCollector::new);
-            collector.open(apiRequest);
+            collector.open(apiRequest, seen.isPresent());
             try {
-                new EventStream(collector.events(), request, response).run(seen);
+                EventBuffer events = collector.events();
+                boolean isKnown = seen.isEmpty() || isInHistory(seen.get(), events, apiRequest);
+                new EventStream(events, request, response).run(seen.map(id -> isKnown ? id.at() : EventStream.NOTHING));
+            } catch (IOException e) {
+                LOG.debug("group={} a reader of events has disconnected", group.name(), e);
             } finally {
                 collector.left();
             }
@@ -71,15 +79,35 @@ final class EventStreams {
         }
     }
 
+    /** Whether an event is known to belong to the group's present history, as far as its id can tell. */
+    private static boolean isInHistory(EventId seen, EventBuffer events, ApiRequest request)
+            throws InterruptedException {
+        Receipt at = seen.at();
+        if (seen.line().isPresent() && seen.equals(events.id(at))) {
+            return true;
+        }
+        Receipt end = events.last();
+        // This node may only lag behind the one that the client comes from.
+        if (isBeyond(at, end)
+                && request.await(request.group().readPoint()).orElse(null) instanceof Outcome.Acknowledged point) {
+            end = new Receipt(
+                    request.group().epoch(),
+                    Math.max(point.receipt().index(), events.last().index()));
+        }
+        return seen.line().isPresent() ? seen.equals(events.id(at)) : !isBeyond(at, end);
+    }
+
+    private static boolean isBeyond(Receipt at, Receipt end) {
+        return at.epoch() > end.epoch() || at.index() > end.index();
+    }
+
     /** The last event that the client has seen: from the parameter or, when a browser reconnects, from its header. */
-    private static Optional<Receipt> seen(ApiRequest apiRequest, HttpServletRequest request) {
+    private static Optional<EventId> seen(ApiRequest apiRequest, HttpServletRequest request) {
         return apiRequest
                 .query()
                 .text("after")
                 .or(() -> Optional.ofNullable(request.getHeader("Last-Event-ID")))
-                .map(text -> GroupJson.readReceipt(text)
-                        .orElseThrow(
-                                () -> Query.wrong("after", "is '" + text + "': it is to be EPOCH:INDEX, as in 3:120")));
+                .map(EventId::parse);
     }
 
     /** Removes a group. */

@@ -5,10 +5,10 @@ import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,58 +19,41 @@ import org.slf4j.LoggerFactory;
  */
 final class Exchange {
 
-    private static final int ENDED = -1;
-
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final long LOOK_MILLIS = 1_000;
-    private static final int HEAP_SHARE = 8;
 
     private final AsyncContext async;
     private final HttpServletResponse response;
     private final ClientConnection client;
-    private final Semaphore memory;
+    private final Exchanges all;
+    private final boolean isRead;
+    private final BodyMemory requestMemory;
+    private final BodyMemory responseMemory;
+    private final AtomicBoolean ended = new AtomicBoolean();
 
-    /** How much memory this exchange holds, in bytes; {@link #ENDED} after its end. */
-    private final AtomicInteger held = new AtomicInteger();
-
-    private Exchange(AsyncContext async, Semaphore memory) {
+    /** See {@link Exchanges#begin}. */
+    Exchange(AsyncContext async, Exchanges all) {
         this.async = async;
         this.response = (HttpServletResponse) async.getResponse();
         this.client = ClientConnection.of(async.getRequest());
-        this.memory = memory;
+        this.all = all;
+        this.isRead = List.of("GET", "HEAD").contains(((HttpServletRequest) async.getRequest()).getMethod());
+        this.requestMemory = new BodyMemory(all.requestMemory);
+        this.responseMemory = new BodyMemory(all.responseMemory);
     }
 
-    /** Has a permit for each byte that the bodies of all exchanges may take together. */
-    static Semaphore memory() {
-        return new Semaphore(
-                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_SHARE));
-    }
-
-    /** Begins an exchange. It has no time limit of its own: those who produce the response have one. */
-    static Exchange begin(HttpServletRequest request, HttpServletResponse response, Semaphore memory) {
-        AsyncContext async = request.startAsync(request, response);
-        async.setTimeout(0);
-        return new Exchange(async, memory);
-    }
-
-    /** Reserves memory for a body until the exchange ends. Returns false if there is too little. */
+    /** Reserves memory for the body of the request until the exchange ends. Returns false if there is too little. */
     boolean hold(int bytes) {
-        if (!memory.tryAcquire(bytes)) {
-            return false;
-        }
-        if (held.updateAndGet(before -> before == ENDED ? ENDED : before + bytes) == ENDED) {
-            memory.release(bytes);
-            return false;
-        }
-        return true;
+        return requestMemory.hold(bytes);
     }
 
     /** The client has the response, or has gone. */
     void end() {
-        int bytes = held.getAndSet(ENDED);
-        if (bytes != ENDED) {
-            memory.release(bytes);
+        if (ended.compareAndSet(false, true)) {
+            requestMemory.release();
+            responseMemory.release();
             async.complete();
+            all.end();
         }
     }
 
@@ -85,10 +68,10 @@ final class Exchange {
         try {
             ServletOutputStream out = response.getOutputStream();
             byte[] body = Json.write(answer.content());
-            if (hold(body.length)) {
+            if (responseMemory.hold(body.length)) {
                 answer.writeHeaders(response, body.length);
             } else {
-                ApiResponse busy = noMemory().response();
+                ApiResponse busy = noMemoryForResponse().response();
                 body = Json.write(busy.content());
                 busy.writeHeaders(response, body.length);
             }
@@ -99,11 +82,19 @@ final class Exchange {
         }
     }
 
+    /** The request has been processed. So only a read may get status 503, which means that nothing was done. */
+    private Problem noMemoryForResponse() {
+        return isRead
+                ? noMemory()
+                : Refusals.unknown(
+                        "slow clients take up the memory for its response. Read the state before you try again");
+    }
+
     static Problem noMemory() {
         return new Problem(
                         Problem.UNAVAILABLE,
                         "busy",
-                        "slow clients take up the memory for requests and responses: try again later")
+                        "slow clients take up the memory for large requests or responses: try again later")
                 .later();
     }
 
@@ -121,7 +112,7 @@ final class Exchange {
             if (pending.response().isDone()) {
                 return;
             }
-            if (client.isClosed()) {
+            if (all.isStopping() || client.isClosed()) {
                 pending.giveUp().run();
             }
             giveUpIfClosed(pending);

@@ -33,7 +33,8 @@ final class GroupHandlers {
                         .fields("protocol", "transport", "security", "settings")
                         .load(Route.Load.OPERATOR),
                 Route.of("POST", "/v1/groups/{group}/messages", GroupHandlers::submit)
-                        .query("id"));
+                        .query("id")
+                        .role(Role.WRITE));
     }
 
     private static ApiResponse groups(ApiRequest request) {
@@ -87,17 +88,30 @@ final class GroupHandlers {
         }
     }
 
-    private static ApiResponse changeStack(ApiRequest request) throws InterruptedException {
+    /** The stack that a client asks for. What it does not change is left open, so that it can't undo an operator's concurrent change. */
+    private static Stack permittedStack(ApiRequest request) {
         JsonFields fields = request.fields();
+        Stack present = request.group().stack();
         Stack stack = new Stack(
                 fields.text("protocol"),
-                fields.textIf("transport").orElse(""),
-                fields.textIf("security").orElse(""),
+                fields.textIf("transport")
+                        .filter(name -> !name.equals(present.transport()))
+                        .orElse(""),
+                fields.textIf("security")
+                        .filter(level -> !level.equals(present.security()))
+                        .orElse(""),
                 fields.texts("settings"));
-        if (!stack.security().isEmpty()
-                && !stack.security().equals(request.group().stack().security())) {
+        if (!stack.security().isEmpty()) {
             request.wantToken("another security level can open the group to others, or lock members out");
         }
+        if (!stack.transport().isEmpty() && !present.security().startsWith("encrypted")) {
+            request.wantToken("the group is not encrypted, and another transport can take away the protection of TLS");
+        }
+        return stack;
+    }
+
+    private static ApiResponse changeStack(ApiRequest request) throws InterruptedException {
+        Stack stack = permittedStack(request);
         StackOutcome outcome =
                 request.await(request.group().changeStack(stack)).orElseThrow(() -> Refusals.late(request));
         if (outcome instanceof StackOutcome.Changed changed) {

@@ -9,6 +9,7 @@ import java.util.Hashtable;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -126,11 +127,13 @@ final class HttpListener {
         if (felix == null) {
             return;
         }
-        boolean isOpen = bundles.getServiceReference(HttpServiceRuntime.class) != null;
+        // While the framework stops, no other server needs the port, and it may stay open until this call returns.
+        boolean waits = bundles.getBundle(0).getState() != Bundle.STOPPING
+                && bundles.getServiceReference(HttpServiceRuntime.class) != null;
         configuration.delete();
         long deadline = System.nanoTime() + CLOSE_NANOS;
         // Felix HTTP unregisters its services first, and closes the port when nobody uses them any more.
-        while (isOpen && !isFree(felix) && System.nanoTime() < deadline) {
+        while (waits && !isFree(felix) && System.nanoTime() < deadline) {
             LockSupport.parkNanos(LOOK_NANOS);
         }
     }

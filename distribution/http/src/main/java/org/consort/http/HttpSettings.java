@@ -30,6 +30,7 @@ record HttpSettings(
             "credentials",
             "names",
             "body.limit.bytes",
+            "connections.limit",
             "requests.limit",
             "streams.limit",
             "timeout.ms",
@@ -42,12 +43,13 @@ record HttpSettings(
      * Limits on requests.
      *
      * @param bodyBytes the largest body of a request
+     * @param connections how many connections are open at once
      * @param requests how many requests are processed at once; others are told to try again later
      * @param streams how many event streams are open at once
      * @param timeoutMillis how long a request waits for its group, and for its body
      * @param keepsEvents whether events are kept before anybody reads them
      */
-    record Bounds(int bodyBytes, int requests, int streams, long timeoutMillis, boolean keepsEvents) {}
+    record Bounds(int bodyBytes, int connections, int requests, int streams, long timeoutMillis, boolean keepsEvents) {}
 
     /**
      * Parses a configuration.
@@ -74,6 +76,7 @@ record HttpSettings(
                 given.flag("webconsole", false),
                 new Bounds(
                         (int) given.number("body.limit.bytes", MEGABYTE, 1, 64 * MEGABYTE),
+                        (int) given.number("connections.limit", ConnectionLimit.byDefault(), 1, Integer.MAX_VALUE),
                         (int) given.number("requests.limit", 64, 1, 1024),
                         (int) given.number("streams.limit", 32, 0, 1024),
                         given.number("timeout.ms", 30_000, 100, 600_000),

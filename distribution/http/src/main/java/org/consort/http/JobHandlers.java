@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,14 @@ final class JobHandlers {
                 Route.of("POST", JOB + "/cancel", JobHandlers::cancel));
     }
 
+    private static void checkReader(ApiRequest request) {
+        if (!request.isOwn()) {
+            request.wantToken("the commands and the output of jobs can have secrets");
+        }
+    }
+
     private static ApiResponse list(ApiRequest request) throws InterruptedException {
+        checkReader(request);
         boolean finished = request.choice("finished", List.of("false", "true")).equals("true");
         long limit = request.query().number("limit").orElse(LISTED);
         if (limit < 1 || limit > MOST_LISTED) {
@@ -65,6 +73,7 @@ final class JobHandlers {
     }
 
     private static ApiResponse show(ApiRequest request) throws InterruptedException {
+        checkReader(request);
         Scheduler scheduler = scheduler(request);
         String id = request.variable("job");
         Optional<Duration> wait = request.query().number("waitMillis").map(Duration::ofMillis);
@@ -91,6 +100,7 @@ final class JobHandlers {
     }
 
     private static ApiResponse output(ApiRequest request) throws InterruptedException {
+        checkReader(request);
         String id = request.variable("job");
         Scheduler scheduler = scheduler(request);
         Optional<Output> output = answer(request, scheduler.output(id));
@@ -168,8 +178,8 @@ final class JobHandlers {
     }
 
     private static Problem refused(Throwable failure) {
-        if (failure instanceof Problem problem) {
-            return problem;
+        if (failure instanceof Problem || failure instanceof CancellationException) {
+            return Problem.of(failure);
         }
         if (!(failure instanceof SchedulerException no)) {
             throw new IllegalStateException("the scheduler failed: " + failure, failure);

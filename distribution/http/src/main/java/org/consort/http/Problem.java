@@ -3,6 +3,7 @@ package org.consort.http;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,10 @@ final class Problem extends RuntimeException {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof Problem problem) {
             return problem;
+        }
+        if (cause instanceof CancellationException) {
+            // A request is cancelled when the server stops, or when its client has gone and needs no response.
+            return Refusals.stopping();
         }
         LOG.error("a request failed", cause);
         return new Problem(INTERNAL, "failed", "a fault of the server, which its log tells more of: " + cause);

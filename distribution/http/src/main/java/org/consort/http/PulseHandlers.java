@@ -39,7 +39,8 @@ final class PulseHandlers {
                         .query("after")
                         .load(Route.Load.LOCAL),
                 Route.get("/v1/groups/{group}/deliveries", PulseHandlers::deliveries)
-                        .query("limit"),
+                        .query("limit")
+                        .role(Role.WRITE),
                 Route.get("/v1/groups/{group}/pulse", this::pulse).load(Route.Load.LOCAL));
     }
 

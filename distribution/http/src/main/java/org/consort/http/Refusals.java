@@ -29,6 +29,16 @@ final class Refusals {
                 .with("outcome", "unknown");
     }
 
+    /** The server accepts no more requests. */
+    static Problem stopping() {
+        return new Problem(
+                        Problem.UNAVAILABLE,
+                        "stopping",
+                        "surely not done: this node is stopping. Ask another one, or try again when it is back")
+                .header("Connection", "close")
+                .later();
+    }
+
     /** The group has not answered within the time limit of the request. */
     static Problem late(ApiRequest request) {
         return unknown("no answer in time; the group is " + request.group().state() + ". "

@@ -12,10 +12,12 @@ import java.util.Optional;
  * @param path with variables in braces: {@code /v1/groups/{group}/view}
  * @param query names of its query parameters
  * @param fields names that the JSON object in the body may have; without any, the body is not parsed as JSON
+ * @param role that a client with a token needs
  * @param load on this node
  * @param handler that answers
  */
-record Route(String method, String path, List<String> query, List<String> fields, Load load, Handler handler) {
+record Route(
+        String method, String path, List<String> query, List<String> fields, Role role, Load load, Handler handler) {
 
     /** For how long a request needs a thread. */
     enum Load {
@@ -34,26 +36,31 @@ record Route(String method, String path, List<String> query, List<String> fields
     }
 
     static Route get(String path, Handler handler) {
-        return of("GET", path, handler);
+        return of("GET", path, handler).role(Role.READ);
     }
 
     static Route of(String method, String path, Handler handler) {
-        return new Route(method, path, List.of(), List.of(), Load.GROUP, handler);
+        return new Route(method, path, List.of(), List.of(), Role.OPERATE, Load.GROUP, handler);
     }
 
     /** Returns this route with these query parameters. */
     Route query(String... names) {
-        return new Route(method, path, List.of(names), fields, load, handler);
+        return new Route(method, path, List.of(names), fields, role, load, handler);
     }
 
     /** Returns this route with these fields in its body. */
     Route fields(String... names) {
-        return new Route(method, path, query, List.of(names), load, handler);
+        return new Route(method, path, query, List.of(names), role, load, handler);
+    }
+
+    /** Returns this route for this role. Without one, a route that changes something is for operators. */
+    Route role(Role other) {
+        return new Route(method, path, query, fields, other, load, handler);
     }
 
     /** Returns this route with this load. */
     Route load(Load other) {
-        return new Route(method, path, query, fields, other, handler);
+        return new Route(method, path, query, fields, role, other, handler);
     }
 
     /** The values of the variables in a path; empty if the path does not match. */

@@ -3,6 +3,7 @@ package org.consort.http;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.consort.spi.Nearest;
 
 /** All operations of the HTTP API. To add another model, add its handlers here, and its operations to {@code docs/openapi.yaml}. */
@@ -20,13 +21,16 @@ final class Routes {
 
     Routes(EventStreams streams) {
         all.addAll(GroupHandlers.routes());
-        all.add(streams.route());
-        all.addAll(MemoryHandlers.routes());
-        all.addAll(DatabaseHandlers.routes());
-        all.addAll(LockHandlers.routes());
         all.addAll(ControlHandlers.routes());
-        all.addAll(AgreementHandlers.routes());
-        all.addAll(JobHandlers.routes());
+        Stream.of(
+                        List.of(streams.route()),
+                        MemoryHandlers.routes(),
+                        DatabaseHandlers.routes(),
+                        LockHandlers.routes(),
+                        AgreementHandlers.routes())
+                .flatMap(List::stream)
+                .forEach(route -> all.add(route.role(Role.WRITE)));
+        JobHandlers.routes().forEach(route -> all.add(route.role(Role.OPERATE)));
         all.addAll(new PulseHandlers(streams.room()).routes());
     }
 

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
+import org.apache.felix.http.jetty.ConnectorFactory;
 import org.consort.Group;
 import org.consort.scheduler.Scheduler;
 import org.osgi.framework.BundleContext;
@@ -39,7 +41,9 @@ import org.osgi.service.servlet.whiteboard.Preprocessor;
 public final class Server {
 
     private final HttpSettings settings;
+    private final AuditLog audit = new AuditLog();
     private final AccessFilter filter;
+    private final ConnectionLimit connections;
     private final ApiServlet servlet;
     private final BundleContext bundles;
     private final HttpListener listener;
@@ -55,9 +59,13 @@ public final class Server {
     public Server(
             BundleContext bundles, @Reference ConfigurationAdmin configurations, Map<String, Object> configuration) {
         this.settings = HttpSettings.of(configuration);
-        this.filter =
-                new AccessFilter(settings, TokenFile.read(InitialToken.in(InitialToken.place(settings, bundles))));
-        this.servlet = new ApiServlet(settings.bounds());
+        this.connections = new ConnectionLimit(settings.bounds().connections());
+        this.filter = new AccessFilter(
+                settings,
+                TokenFile.read(InitialToken.in(InitialToken.place(settings, bundles))),
+                audit,
+                connections::admitted);
+        this.servlet = new ApiServlet(settings.bounds(), audit);
         this.bundles = bundles;
         this.listener = new HttpListener(bundles, configurations);
     }
@@ -93,6 +101,9 @@ public final class Server {
     public void open() throws IOException {
         listener.close();
         registrations.add(bundles.registerService(Preprocessor.class, filter, new Hashtable<>()));
+        registrations.add(bundles.registerService(ConnectorFactory.class, connections, new Hashtable<>()));
+        registrations.add(bundles.registerService(
+                LongSupplier.class, audit, new Hashtable<>(Map.of("consort.counter", "http.denied"))));
         registrations.add(bundles.registerService(
                 Servlet.class,
                 servlet,

@@ -14,7 +14,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** The tokens of clients, from a file of lines {@code NAME = TOKEN}. Only their digests are kept in memory. Thread-safe. */
+/**
+ * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all rights. Only their digests are kept in
+ * memory. Thread-safe.
+ */
 final class TokenFile {
 
     private static final int LEAST_CHARACTERS = 32;
@@ -27,7 +30,10 @@ final class TokenFile {
 
     private final List<Token> tokens = new ArrayList<>();
 
-    private record Token(String name, byte[] digest) {}
+    private record Token(Client client, byte[] digest) {}
+
+    /** Who shows a token, and what it may do. */
+    record Client(String name, Role role) {}
 
     /**
      * Reads a file.
@@ -44,7 +50,8 @@ final class TokenFile {
                 throw refused(file, "can be read or changed by others: chmod 600 it");
             }
             TokenFile read = new TokenFile();
-            List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
+            List<String> lines =
+                    Files.readString(file).replaceFirst("^\ufeff", "").lines().toList();
             for (int i = 0; i < lines.size(); i++) {
                 if (!lines.get(i).isBlank() && !lines.get(i).trim().startsWith("#")) {
                     read.take(lines.get(i), file, i + 1);
@@ -68,19 +75,31 @@ final class TokenFile {
                     "has a line " + number + " that is not NAME = TOKEN with a token of " + LEAST_CHARACTERS
                             + " characters at least: 'openssl rand -hex 32' makes one");
         }
-        tokens.add(new Token(line.substring(0, at).trim(), digest(token)));
+        tokens.add(new Token(client(line.substring(0, at).trim(), file, number), digest(token)));
+    }
+
+    private static Client client(String name, Path file, int number) {
+        int colon = name.lastIndexOf(':');
+        if (colon < 0) {
+            return new Client(name, Role.OPERATE);
+        }
+        String role = name.substring(colon + 1).trim();
+        return Role.of(role)
+                .map(one -> new Client(name.substring(0, colon).trim(), one))
+                .orElseThrow(() -> refused(
+                        file, "has in line " + number + " the role '" + role + "': use one of " + Role.labels()));
     }
 
     /**
-     * The name of the token in an {@code Authorization} header, as bearer token or as the password of any user. Empty if
+     * The client of the token in an {@code Authorization} header, as bearer token or as the password of any user. Empty if
      * the header has no token of the file.
      */
-    Optional<String> user(String authorization) {
+    Optional<Client> client(String authorization) {
         int space = authorization.indexOf(' ');
         String shown = authorization.substring(space + 1).trim();
         return switch (authorization.substring(0, Math.max(0, space)).toLowerCase(Locale.ROOT)) {
-            case "bearer" -> named(shown);
-            case "basic" -> named(password(shown));
+            case "bearer" -> of(shown);
+            case "basic" -> of(password(shown));
             default -> Optional.empty();
         };
     }
@@ -96,11 +115,11 @@ final class TokenFile {
     }
 
     /** Compares digests, so that the time it takes reveals nothing about a token. */
-    private Optional<String> named(String shown) {
+    private Optional<Client> of(String shown) {
         byte[] digest = digest(shown);
         return tokens.stream()
                 .filter(token -> MessageDigest.isEqual(token.digest(), digest))
-                .map(Token::name)
+                .map(Token::client)
                 .findFirst();
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -38,6 +39,12 @@ class AccessFilterTest {
     /** The users that the filter reports to the servlets. */
     private final List<String> users = new ArrayList<>();
 
+    /** How many requests were denied access. */
+    private final AuditLog audit = new AuditLog();
+
+    /** The roles that the filter reports to the servlets. */
+    private final List<String> roles = new ArrayList<>();
+
     /** The status of the response to a request with these headers; {@link #PASSED} if the filter lets it through. */
     private int ask(AccessFilter filter, String method, Map<String, String> headers) throws Exception {
         AtomicInteger status = new AtomicInteger(-1);
@@ -45,6 +52,8 @@ class AccessFilterTest {
             case "getHeader" -> headers.get(String.valueOf(arguments[0]));
             case "getMethod" -> method;
             case "setAttribute" -> users.add(String.valueOf(arguments[1]));
+            case "getRemoteAddr" -> "127.0.0.1";
+            case "getRemoteUser" -> null;
             case "getRequestURI" -> headers.getOrDefault(PATH, "/v1/groups");
             default -> throw new UnsupportedOperationException(asked.getName());
         };
@@ -55,9 +64,12 @@ class AccessFilterTest {
             return asked.getName().equals("getOutputStream") ? new Sink() : null;
         };
         filter.doFilter(
-                as(HttpServletRequest.class, request),
-                as(HttpServletResponse.class, response),
-                (passed, answered) -> status.set(PASSED));
+                as(HttpServletRequest.class, request), as(HttpServletResponse.class, response), (passed, answered) -> {
+                    status.set(PASSED);
+                    if (passed instanceof HttpServletRequestWrapper known) {
+                        Role.labels().stream().filter(known::isUserInRole).forEach(roles::add);
+                    }
+                });
         return status.get();
     }
 
@@ -83,7 +95,7 @@ class AccessFilterTest {
         Path file = settings.credentials().isPresent()
                 ? settings.credentials().get()
                 : credentials("rw-------", "ann = " + TOKEN);
-        return new AccessFilter(settings, TokenFile.read(file));
+        return new AccessFilter(settings, TokenFile.read(file), audit, request -> {});
     }
 
     private Path credentials(String permissions, String line) throws Exception {
@@ -124,6 +136,36 @@ class AccessFilterTest {
                     Problem.UNAUTHORIZED, ask(filter, "GET", Map.of("Host", "here", "Authorization", wrong)), wrong);
         }
         assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", Map.of("Host", "here")));
+        assertEquals(6, audit.getAsLong());
+    }
+
+    @Test
+    void a_token_has_the_rights_of_its_role() throws Exception {
+        Map<String, String> shown = Map.of("Host", "localhost", "Authorization", "Bearer " + TOKEN);
+        for (String role : new String[] {"", ":operate", ": write", ":read"}) {
+            Path file = credentials("rw-------", "ann" + role + " = " + TOKEN);
+            AccessFilter filter = open(Map.of("credentials", file.toString()));
+
+            assertEquals(role.equals(":read") ? Problem.FORBIDDEN : PASSED, ask(filter, "POST", shown), role);
+            roles.clear();
+            assertEquals(PASSED, ask(filter, "GET", shown));
+            assertEquals(
+                    Role.labels()
+                            .subList(
+                                    0,
+                                    role.isEmpty()
+                                            ? 3
+                                            : 1
+                                                    + Role.labels()
+                                                            .indexOf(role.substring(1)
+                                                                    .trim())),
+                    roles);
+        }
+        assertEquals(List.of("ann", "ann", "ann", "ann", "ann", "ann", "ann"), users);
+
+        Path misspelt = credentials("rw-------", "ann:raed = " + TOKEN);
+        assertSays(
+                "[read, write, operate]", assertThrows(IllegalArgumentException.class, () -> TokenFile.read(misspelt)));
     }
 
     @Test

@@ -27,12 +27,12 @@ class EventBufferTest {
     private static final MemberId A = new MemberId("a", 1);
     private static final MemberId B = new MemberId("b", 1);
 
-    private static final AbsentControl CONTROL = new AbsentControl(
+    static final AbsentControl CONTROL = new AbsentControl(
             new Outcome.Rejected(Outcome.Reason.BUSY, ""), new History(new Head(3, "ab12"), List.of()), Map.of());
 
     private final EventBuffer events = new EventBuffer(new StubGroup(() -> A, () -> view(1, 1, A), () -> CONTROL));
 
-    private static View view(long number, long index, MemberId... members) {
+    static View view(long number, long index, MemberId... members) {
         List<Member> all = java.util.stream.IntStream.range(0, members.length)
                 .mapToObj(i -> new Member(i, members[i], Map.of(), Map.of()))
                 .toList();
@@ -93,7 +93,8 @@ class EventBufferTest {
     void it_keeps_a_bounded_number_of_events_and_tells_a_slow_reader() throws Exception {
         completeFrom(0);
         long begun = events.end();
-        for (int i = 1; i <= EventBuffer.MOST_EVENTS + 10; i++) {
+        int most = EventBuffer.MOST_BYTES / (EventBuffer.EVENT_BYTES + 1);
+        for (int i = 1; i <= most + 10; i++) {
             deliver(i, "x");
         }
         assertEquals(Optional.empty(), events.read(begun, 1, 0));
@@ -104,7 +105,7 @@ class EventBufferTest {
     @Test
     void it_keeps_a_bounded_number_of_bytes() throws Exception {
         completeFrom(0);
-        String large = "x".repeat((int) (EventBuffer.MOST_BYTES / 3));
+        String large = "x".repeat(EventBuffer.MOST_BYTES / 3);
         for (int i = 1; i <= 5; i++) {
             deliver(i, large);
         }
@@ -126,13 +127,15 @@ class EventBufferTest {
     }
 
     @Test
-    void what_others_delivered_while_it_was_out_of_the_group_is_missing_and_said_to_be() {
+    void what_others_delivered_while_it_was_out_of_the_group_is_missing_and_said_to_be() throws Exception {
         completeFrom(0);
         deliver(5, "five");
+        long reader = events.end() + 1;
         events.onState(Group.State.JOINING, "taken for dead");
         events.onView(view(2, 50, A, B));
         deliver(51, "on");
         assertEquals(Optional.empty(), events.positionAfter(new Receipt(1, 5)));
         assertTrue(events.positionAfter(new Receipt(1, 50)).isPresent());
+        assertEquals(Optional.empty(), events.read(reader, 1, 0), "a reader that had read everything is told, too");
     }
 }

@@ -28,8 +28,8 @@ class InitialTokenTest {
         assertEquals(made, Files.readString(file));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         String token = made.substring(made.indexOf('=') + 1).trim();
-        assertEquals(Optional.of("first"), tokens.user("Bearer " + token));
-        assertEquals(Optional.empty(), tokens.user("Bearer first"));
+        assertEquals(Optional.of("first"), tokens.client("Bearer " + token).map(TokenFile.Client::name));
+        assertEquals(Optional.empty(), tokens.client("Bearer first"));
     }
 
     @Test

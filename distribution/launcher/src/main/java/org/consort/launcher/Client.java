@@ -38,6 +38,7 @@ final class Client {
     private static final int FRAME_LIMIT = 1 << 20;
 
     private final Path socket;
+    private volatile boolean answered;
 
     Client(Path socket) {
         this.socket = socket;
@@ -46,6 +47,9 @@ final class Client {
     /** Runs one command or, if it is blank, an interactive shell. */
     int shell(String command) throws IOException {
         if (!command.isBlank()) {
+            Thread watch = new Thread(this::tellThatItWaits, "consort-watch");
+            watch.setDaemon(true);
+            watch.start();
             return WatchOption.isWanted(command) ? watch(command) : talk("run", command, Optional.empty());
         }
         Optional<Terminal> terminal = Terminal.find();
@@ -69,6 +73,14 @@ final class Client {
         watch.setDaemon(true);
         watch.start();
         return talk("run", command, Optional.empty());
+    }
+
+    private void tellThatItWaits() {
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(ANSWER_SECONDS));
+        if (!answered) {
+            System.err.println("consort: no answer yet. If 'consort status' gets none either, the container is stopped"
+                    + " (SIGSTOP), overloaded, or hangs");
+        }
     }
 
     private static void giveUp(long seconds) {
@@ -150,6 +162,7 @@ final class Client {
             int type;
             try {
                 type = in.readUnsignedByte();
+                answered = true;
             } catch (EOFException e) {
                 throw new IOException("the container closed the connection before the command ended", e);
             }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
@@ -36,6 +37,8 @@ final class Container {
                 .orElseThrow(() -> new IllegalStateException("no OSGi framework in " + home.base() + "/lib"))
                 .newFramework(settings);
         init(framework);
+        ConfigurationCache.dropCopiesOfFiles(
+                Path.of(framework.getBundleContext().getProperty(Constants.FRAMEWORK_STORAGE)));
         writePid();
         answerProbes(framework.getBundleContext());
         new LogBridge(framework.getBundleContext()).open();

@@ -1,12 +1,12 @@
 package org.consort.launcher;
 
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.consort.launcher.client.TextFile;
 
 /**
  * The folders of one container.
@@ -56,18 +56,16 @@ record ContainerHome(Path base, Path folder) {
                 "org.osgi.framework.storage", folder.resolve("cache/bundles").toString());
         settings.put("felix.fileinstall.dir", etc() + "," + folder.resolve("deploy"));
         settings.put("felix.fileinstall.tmpdir", folder.resolve("cache/deploy").toString());
+        settings.put("felix.fileinstall.configEncoding", BomCharsetProvider.NAME);
         // The Felix Web Console has a user 'admin' with a well-known password, unless it waits for this security
         // provider.
         settings.put("felix.webconsole.security.providers", "consort");
-        Properties file = new Properties();
         Path path = etc().resolve("container.properties");
         if (!Files.isReadable(path)) {
             throw new IOException("no readable " + path
                     + ": is this the home of a container? 'bin/consort start --home " + "DIR' makes one");
         }
-        try (Reader reader = Files.newBufferedReader(path)) {
-            file.load(reader);
-        }
+        Properties file = TextFile.properties(path);
         file.stringPropertyNames().forEach(name -> settings.put(name, expand(file.getProperty(name))));
         return settings;
     }

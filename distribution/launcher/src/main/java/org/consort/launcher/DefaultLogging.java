@@ -8,12 +8,16 @@ import ch.qos.logback.classic.filter.ThresholdFilter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
+import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +31,7 @@ import java.nio.file.Path;
 public final class DefaultLogging extends ContextAwareBase implements Configurator {
 
     private static final long FILE_BYTES = 10_000_000;
+    private static final long SIZE_CHECK_MILLIS = 1_000;
     private static final int OLD_FILES = 9;
 
     /** The system property that names {@code etc/logback.xml}. */
@@ -67,14 +72,32 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
         SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
         size.setContext(getContext());
         size.setMaxFileSize(new FileSize(FILE_BYTES));
+        // By default, the size is looked at once a minute, in which a fault in a loop can fill the disk.
+        size.setCheckIncrement(Duration.buildByMilliseconds(SIZE_CHECK_MILLIS));
         size.start();
         file.setRollingPolicy(rolling);
         file.setTriggeringPolicy(size);
         return started(file, "file", "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0} - %msg%n%ex");
     }
 
+    /**
+     * The HTTP server logs a stack trace for each client that disconnects before it has its response. So every user of the machine could fill the disk.
+     */
+    private static final class DisconnectedClients extends Filter<ILoggingEvent> {
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            IThrowableProxy thrown = event.getThrowableProxy();
+            return thrown != null && thrown.getClassName().equals("org.eclipse.jetty.io.EofException")
+                    ? FilterReply.DENY
+                    : FilterReply.NEUTRAL;
+        }
+    }
+
     private OutputStreamAppender<ILoggingEvent> started(
             OutputStreamAppender<ILoggingEvent> appender, String name, String pattern) {
+        DisconnectedClients clients = new DisconnectedClients();
+        clients.start();
+        appender.addFilter(clients);
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
         encoder.setContext(getContext());
         encoder.setPattern(pattern);

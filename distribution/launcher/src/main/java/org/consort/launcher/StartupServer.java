@@ -2,7 +2,6 @@ package org.consort.launcher;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.Reader;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import org.consort.launcher.client.EtcFolder;
+import org.consort.launcher.client.TextFile;
 
 /**
  * Answers probes at the address of the HTTP server until that server opens, which is late in the startup. The answers are that the process is live
@@ -73,10 +73,7 @@ final class StartupServer implements Closeable {
     }
 
     private InetSocketAddress address() throws IOException {
-        Properties settings = new Properties();
-        try (Reader reader = Files.newBufferedReader(configuration)) {
-            settings.load(reader);
-        }
+        Properties settings = TextFile.properties(configuration);
         return new InetSocketAddress(
                 value(settings, "host", "127.0.0.1"), Integer.parseInt(value(settings, "port", "7880")));
     }

@@ -23,14 +23,14 @@ class HomeFoldersTest {
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no such permissions")
     void only_the_containers_user_can_read_what_it_writes() throws IOException {
-        Path log = Files.createDirectory(home.resolve("log"));
-        Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rwxr-x---"));
-
         HomeFolders.create(home);
 
-        for (String folder : new String[] {"run", "cache", "data"}) {
+        for (String folder : new String[] {"log", "run", "cache", "data"}) {
             assertEquals("rwx------", permissions(folder));
         }
+
+        Files.setPosixFilePermissions(home.resolve("log"), PosixFilePermissions.fromString("rwxr-x---"));
+        HomeFolders.create(home);
         assertEquals("rwxr-x---", permissions("log"), "an operator may let others read it");
     }
 }

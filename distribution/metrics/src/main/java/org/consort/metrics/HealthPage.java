@@ -9,7 +9,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Answers probes: 200 if there are no faults, else 503 with the reasons as JSON. */
 final class HealthPage extends HttpServlet {
@@ -17,8 +19,15 @@ final class HealthPage extends HttpServlet {
     private static final long serialVersionUID = 1L;
     private static final JsonFactory JSON = new JsonFactory();
 
+    private static final long FRESH_NANOS = 500_000_000;
+
+    /** The last results. Many requests at once must not make a healthy node seem dead because they wait for each other. */
+    private final transient Map<Probe, Result> results = new ConcurrentHashMap<>();
+
     private final transient MonitoredNode node;
     private final transient Watchdog watchdog;
+
+    private record Result(List<String> faults, long nanos) {}
 
     HealthPage(MonitoredNode node, Watchdog watchdog) {
         this.node = node;
@@ -38,9 +47,18 @@ final class HealthPage extends HttpServlet {
                     List.of("ask for /health/live, /health/ready or /health/healthy"));
             return;
         }
-        List<String> faults = probe.get().faults(node, watchdog);
+        List<String> faults = faults(probe.get());
         int status = faults.isEmpty() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_SERVICE_UNAVAILABLE;
         send(response, status, (faults.isEmpty() ? "" : "not ") + probe.get().label(), faults);
+    }
+
+    private List<String> faults(Probe of) {
+        return results.compute(
+                        of,
+                        (probe, last) -> last != null && System.nanoTime() - last.nanos() < FRESH_NANOS
+                                ? last
+                                : new Result(probe.faults(node, watchdog), System.nanoTime()))
+                .faults();
     }
 
     private static void send(HttpServletResponse response, int status, String word, List<String> reasons)

@@ -4,6 +4,8 @@ import static org.consort.metrics.Metric.counter;
 import static org.consort.metrics.Metric.gauge;
 import static org.consort.metrics.Metric.histogram;
 
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.consort.Group;
 
@@ -156,9 +159,10 @@ final class MetricCatalogue {
 
     private MetricCatalogue() {}
 
-    /** The names of all metrics of groups and transports, as Prometheus shows them. */
+    /** The names of all metrics but those of the JVM, as Prometheus shows them. */
     static Set<String> names() {
-        Set<String> names = new TreeSet<>(Set.of("consort_group_stack_info", "consort_group_state"));
+        Set<String> names = new TreeSet<>(
+                Set.of("consort_group_stack_info", "consort_group_state", "consort_http_denied_requests_total"));
         Stream.concat(OF_GROUPS.stream(), OF_TRANSPORTS.stream())
                 .forEach(metric -> names.add(metric.name() + (metric.kind() == Metric.Kind.COUNTER ? "_total" : "")));
         return names;
@@ -175,6 +179,16 @@ final class MetricCatalogue {
         OF_TRANSPORTS.forEach(metric -> all.add(metric.of(transports, "transport")));
         all.add(stacks(groups));
         all.add(states(groups));
+        all.add(CounterSnapshot.builder()
+                .name("consort_http_denied_requests")
+                .help(
+                        "HTTP requests that were denied access: no valid token, too few rights, or the page of another server.")
+                .dataPoint(CounterDataPointSnapshot.builder()
+                        .value(node.denials().stream()
+                                .mapToLong(LongSupplier::getAsLong)
+                                .sum())
+                        .build())
+                .build());
         return new MetricSnapshots(all);
     }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.spi.transport.Transport;
@@ -14,16 +15,26 @@ import org.consort.spi.transport.Transport;
  *
  * @param groups that are open
  * @param transports with their names
+ * @param denials how many HTTP requests were denied access
  * @param configured names of the groups that should be open
  * @param timeoutMillis how long a group's thread may be inactive before it counts as stuck
  */
 record MonitoredNode(
-        List<Group> groups, Map<Transport, String> transports, Supplier<Set<String>> configured, long timeoutMillis) {
+        List<Group> groups,
+        Map<Transport, String> transports,
+        List<LongSupplier> denials,
+        Supplier<Set<String>> configured,
+        long timeoutMillis) {
 
     /** Far longer than the suspicion timeout of other members, and longer than a transport's bundle may be missing. */
     private static final long TIMEOUT_MILLIS = 30_000;
 
     MonitoredNode(Supplier<Set<String>> configured) {
-        this(new CopyOnWriteArrayList<>(), new ConcurrentHashMap<>(), configured, TIMEOUT_MILLIS);
+        this(
+                new CopyOnWriteArrayList<>(),
+                new ConcurrentHashMap<>(),
+                new CopyOnWriteArrayList<>(),
+                configured,
+                TIMEOUT_MILLIS);
     }
 }

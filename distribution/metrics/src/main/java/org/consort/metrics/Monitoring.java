@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.consort.Group;
 import org.consort.spi.transport.Transport;
@@ -63,6 +64,20 @@ public final class Monitoring {
     /** Removes a transport. */
     public void removeTransport(Transport transport) {
         node.transports().remove(transport);
+    }
+
+    /** Adds the HTTP server's count of requests that were denied access. */
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            target = "(consort.counter=http.denied)")
+    public void addDenials(LongSupplier count) {
+        node.denials().add(count);
+    }
+
+    /** Removes it. */
+    public void removeDenials(LongSupplier count) {
+        node.denials().remove(count);
     }
 
     /** Registers the pages and the checks. */

@@ -47,6 +47,7 @@ class MetricCatalogueTest {
         assertEquals(1, read.value("consort_group_members", GROUP));
         assertEquals(1, read.value("consort_group_state", "state=\"active\""));
         assertEquals(1, read.value("consort_group_stack_info", "protocol=\"quorum\""));
+        assertEquals(7, read.value("consort_http_denied_requests_total", ""));
         AWAIT.until("it leads", () -> 1 == value("consort_group_leader", GROUP));
     }
 

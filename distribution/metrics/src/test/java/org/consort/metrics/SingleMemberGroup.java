@@ -4,6 +4,7 @@ import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -23,7 +24,11 @@ final class SingleMemberGroup implements AutoCloseable {
     private static final long TIMEOUT_MILLIS = 300;
 
     final MonitoredNode watched = new MonitoredNode(
-            new CopyOnWriteArrayList<>(), new ConcurrentHashMap<>(), () -> Set.of("orders"), TIMEOUT_MILLIS);
+            new CopyOnWriteArrayList<>(),
+            new ConcurrentHashMap<>(),
+            List.of(() -> 7),
+            () -> Set.of("orders"),
+            TIMEOUT_MILLIS);
     final Watchdog watchdog = new Watchdog();
     final Group group;
     private final org.consort.Node node;

@@ -14,6 +14,9 @@ final class ContainerHealth {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** Parts start one after the other: what is missing now may be there in a moment. */
+    private static final long HOPELESS_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final GroupTracker groups;
     private final Problems problems;
     private List<Group> seen = List.of();
@@ -29,7 +32,11 @@ final class ContainerHealth {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         String told = "";
         look();
-        while (!isGood() && !isHopeless() && System.nanoTime() < deadline) {
+        long hopeful = System.nanoTime();
+        while (!isGood() && System.nanoTime() < deadline && System.nanoTime() - hopeful < HOPELESS_NANOS) {
+            if (!isHopeless()) {
+                hopeful = System.nanoTime();
+            }
             String waiting = waitingFor();
             if (!waiting.isEmpty() && !waiting.equals(told)) {
                 progress.println(waiting);
@@ -53,8 +60,10 @@ final class ContainerHealth {
         return group.state() == Group.State.ACTIVE && group.why().isEmpty();
     }
 
+    /** Something has to be corrected, and no group is on its way. */
     private boolean isHopeless() {
-        return wrong.stream().anyMatch(Problems.Problem::lasting);
+        return wrong.stream().anyMatch(Problems.Problem::lasting)
+                && seen.stream().noneMatch(group -> group.state() == Group.State.JOINING);
     }
 
     void print(PrintStream out, boolean json) {

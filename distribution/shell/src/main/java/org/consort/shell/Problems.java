@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.consort.Group;
 import org.consort.Stack;
 import org.consort.scheduler.Scheduler;
@@ -83,7 +84,13 @@ public final class Problems {
      * @param text what is wrong, in a sentence for the user
      * @param lasting whether it needs intervention; otherwise it may resolve itself
      */
-    record Problem(String text, boolean lasting) {}
+    record Problem(String text, boolean lasting) {
+
+        /** What has it: the text begins with its name. */
+        String part() {
+            return text.replaceFirst(": .*", "");
+        }
+    }
 
     /** Returns all current problems. */
     List<Problem> found() {
@@ -105,6 +112,7 @@ public final class Problems {
         if (isLateStartDue()) {
             found.add(new Problem(DeferredHttpStart.PID + ": opens when the groups have formed", false));
         }
+        found.addAll(unreadFiles());
         found.addAll(misnamed());
         deploy.problems().forEach(text -> found.add(new Problem(text, false)));
         unheard(known)
@@ -112,10 +120,32 @@ public final class Problems {
                         "configuration '" + pid + "' is for nobody; nearest known: "
                                 + String.join(", ", Nearest.to(pid, known)),
                         true)));
+        found.addAll(invalidFiles());
         found.addAll(groupsNotOpen());
         found.addAll(outdatedFiles());
         found.addAll(schedulers());
-        return found;
+        return withoutConsequences(found);
+    }
+
+    private List<Problem> unreadFiles() {
+        String home = context.getProperty("consort.home");
+        if (home == null) {
+            return List.of();
+        }
+        List<String> pids = configurations("(service.pid=" + OURS + "*)").stream()
+                .map(Configuration::getPid)
+                .toList();
+        return ConfigurationFiles.problems(Path.of(home, "etc"), pids);
+    }
+
+    /** What waits for a part that has failed says nothing new beside the reason. */
+    private static List<Problem> withoutConsequences(List<Problem> found) {
+        Set<String> failed =
+                found.stream().filter(Problem::lasting).map(Problem::part).collect(Collectors.toSet());
+        return found.stream()
+                .filter(problem -> problem.lasting() || !failed.contains(problem.part()))
+                .distinct()
+                .toList();
     }
 
     /**
@@ -155,6 +185,19 @@ public final class Problems {
                                         .orElse("what it runs on is not there yet"),
                         why.isPresent()));
             }
+        }
+        return found;
+    }
+
+    /** Finds changed files that a running group has refused. */
+    private List<Problem> invalidFiles() {
+        List<Problem> found = new ArrayList<>();
+        for (Configuration each : configurations("(&(service.factoryPid=" + GROUP_PID + ")(" + FILE + "=*))")) {
+            String mark = "configuration=" + each.getPid() + " ";
+            errors.about(mark, changed(each))
+                    .map(text -> text.substring(text.indexOf(mark) + mark.length()))
+                    .ifPresent(why ->
+                            found.add(new Problem("etc/" + each.getPid().replace('~', '-') + ".cfg " + why, true)));
         }
         return found;
     }
@@ -236,7 +279,11 @@ public final class Problems {
         List<Problem> found = new ArrayList<>();
         for (Configuration each : configurations("(service.factoryPid=" + SCHEDULER_PID + ")")) {
             String group = Objects.toString(each.getProperties().get("group"), "");
-            Optional<String> why = errors.about("scheduler=" + group + " ", changed(each));
+            boolean isProtected = service(Group.class, group)
+                    .filter(open -> !open.stack().security().equals("none"))
+                    .isPresent();
+            Optional<String> why = errors.about("scheduler=" + group + " ", changed(each))
+                    .filter(text -> !isProtected || !text.contains("runs no jobs here"));
             if (why.isPresent() || !isOpen(Scheduler.class, group)) {
                 found.add(new Problem(
                         "scheduler of group '" + group + "': "
@@ -289,7 +336,7 @@ public final class Problems {
             // The service that it waits for is reported as a separate problem, with the actual reason.
             return reason.startsWith("Unable to get service for reference")
                     ? Optional.empty()
-                    : Optional.of(new Problem(name + ": " + reason, true));
+                    : Optional.of(new Problem(reason.startsWith(name + ": ") ? reason : name + ": " + reason, true));
         }
         if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
             return Optional.of(new Problem(name + ": waits for " + waitsFor(component), false));
@@ -322,8 +369,8 @@ public final class Problems {
             first = !line.startsWith("\t") && !line.startsWith(" ");
             if (first) {
                 String text = line.startsWith("Caused by: ") ? line.substring("Caused by: ".length()) : line;
-                int colon = text.indexOf(": ");
-                last = colon < 0 ? text : text.substring(colon + 2);
+                // An exception with a cause alone repeats the name and the message of that.
+                last = text.replaceFirst("^([\\w.$]+: )+", "");
             }
         }
         return ours.isEmpty() ? last : ours;

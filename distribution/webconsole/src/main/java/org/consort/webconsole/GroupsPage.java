@@ -81,14 +81,16 @@ public final class GroupsPage extends AbstractServlet {
 
     private String row(Group group) {
         String name = Encode.forHtml(group.name());
-        String why = group.state() == Group.State.ACTIVE ? "" : ": " + group.why();
+        // An active group has something to report, too, for example another group of the same name.
+        String state = group.state() + (group.why().isEmpty() ? "" : ": " + group.why());
+        boolean isHealthy = group.state() == Group.State.ACTIVE && group.why().isEmpty();
         String configure = pid(group)
                 .map(pid -> "<a href=\"configMgr/" + Encode.forHtmlAttribute(Encode.forUriComponent(pid))
                         + "\">Configure</a>")
                 .orElse("");
         return List.of(
                         "<a href=\"../../#group=" + name + "\">" + name + "</a>",
-                        Encode.forHtml(group.state() + why),
+                        (isHealthy ? "<div>" : "<div class=\"ui-state-error\">") + Encode.forHtml(state) + "</div>",
                         members(group),
                         Encode.forHtml(group.stack().toString()),
                         configure)

@@ -8,16 +8,16 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.servlet.context.ServletContextHelper;
 
 /**
- * Requires one of the node's tokens for the Felix Web Console, on any address, because its users can install bundles and so run code as the user of
- * this process. The access filter of Consort's HTTP server has already checked the token, and passes on the name of its holder. Without that filter,
- * nobody gets access. The launcher makes the console wait for this provider, so that the console's default user {@code admin} is never accepted.
+ * Requires one of the node's tokens with the role {@code operate} for the Felix Web Console, on any address, because its users can install bundles and
+ * so run code as the user of this process. The access filter of Consort's HTTP server has already checked the token, and passes on the name and the role
+ * of its holder. Without that filter, nobody gets access. The launcher makes the console wait for this provider, so that the console's default user {@code admin} is never accepted.
  */
 @Component(service = SecurityProvider.class, property = SecurityProvider.PROPERTY_ID + "=consort")
 public final class TokenHolders implements SecurityProvider {
 
     @Override
     public @Nullable Object authenticate(HttpServletRequest request, HttpServletResponse response) {
-        Object holder = request.getAttribute(ServletContextHelper.REMOTE_USER);
+        Object holder = request.isUserInRole("operate") ? request.getAttribute(ServletContextHelper.REMOTE_USER) : null;
         if (holder == null) {
             response.setHeader("WWW-Authenticate", "Basic realm=\"consort\"");
             response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
@@ -25,7 +25,7 @@ public final class TokenHolders implements SecurityProvider {
         return holder;
     }
 
-    /** Anyone with a token has all permissions. */
+    /** Anyone who is let in has all permissions. */
     @Override
     public boolean authorize(Object user, String role) {
         return true;

@@ -2,6 +2,7 @@ package org.consort.benchmarks;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,9 @@ record HttpNode(Process process, int port) {
         if (create.waitFor() != 0) {
             throw new IOException("no home could be made: " + log + " says why");
         }
+        // The other products run without encryption, too.
+        Path group = home.resolve("etc/org.consort.group-main.cfg");
+        Files.writeString(group, Files.readString(group).replaceAll("(?m)^security = .*", "security = none"));
         return new HttpNode(consort(distribution, home, log, "run"), port + HTTP_OFFSET);
     }
 

@@ -28,6 +28,7 @@ public final class LargeJoin {
 
     private static final int FIRST_PORT = 17_860;
     private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final String ALL_HEAP = String.valueOf(Runtime.getRuntime().maxMemory());
     private static final long AGAIN_NANOS = 1_000_000L;
     private static final long ALONE_NANOS = 5_000_000_000L;
 
@@ -175,8 +176,11 @@ public final class LargeJoin {
             int number = Integer.parseInt(arguments[3]);
             Node node = Node.start(
                     NodeSettings.named("n" + number).with("tcp", "port", String.valueOf(FIRST_PORT + number)));
-            Group group =
-                    node.join(GroupSettings.named("join").protocol(arguments[1]).seeds("127.0.0.1:" + FIRST_PORT));
+            Group group = node.join(GroupSettings.named("join")
+                    .protocol(arguments[1])
+                    .seeds("127.0.0.1:" + FIRST_PORT)
+                    .with("database.limit.bytes", ALL_HEAP)
+                    .with("memory.limit.bytes", ALL_HEAP));
             group.joined().get();
             out.println("READY");
             new LargeMember(group, LargeState.of(arguments[0], group, Integer.parseInt(arguments[2]))).obey(out);

@@ -2,14 +2,21 @@ package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -23,9 +30,13 @@ import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
+import org.consort.service.NotExecutedException;
 import org.consort.service.Services;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Programs that wait where they should not, with the threads of real nodes in one JVM. */
 class BlockingCallsTest {
@@ -34,9 +45,25 @@ class BlockingCallsTest {
 
     private final List<Node> nodes = new ArrayList<>();
 
+    private final Logger logger = (Logger) LoggerFactory.getLogger("org.consort");
+    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+    @BeforeEach
+    void listen() {
+        log.start();
+        logger.addAppender(log);
+    }
+
+    /** A member that fails answers its calls too, so only the log shows the failure. */
     @AfterEach
     void close() {
         nodes.forEach(Node::close);
+        logger.detachAppender(log);
+        assertEquals(
+                List.of(),
+                List.copyOf(log.list).stream()
+                        .filter(event -> event.getMessage().contains("CONSORT-H104"))
+                        .toList());
     }
 
     private Group join(String name, int port, int firstPort) {
@@ -77,6 +104,109 @@ class BlockingCallsTest {
         assertInstanceOf(IllegalStateException.class, thrown.get(60, TimeUnit.SECONDS));
         assertInstanceOf(
                 Outcome.Acknowledged.class, group.submit(ByteBuffer.allocate(1)).get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void a_callback_that_waits_until_its_node_has_left_is_told_so_and_one_that_closes_it_ends() throws Exception {
+        Group group = two().get(0);
+        CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        group.listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                try {
+                    group.leave().join();
+                } catch (IllegalStateException e) {
+                    thrown.complete(e);
+                }
+                nodes.get(0).close();
+                closed.complete(true);
+            }
+        });
+
+        group.submit(PING.duplicate());
+
+        assertInstanceOf(IllegalStateException.class, thrown.get(60, TimeUnit.SECONDS));
+        assertEquals(true, closed.get(3, TimeUnit.SECONDS));
+        Await.until("it has left", () -> group.state() == Group.State.LEFT, group::why);
+    }
+
+    @Test
+    void who_waits_for_an_object_is_told_when_the_node_has_left() throws Exception {
+        int port = TestHome.freePort();
+        Group group = join("a", port, port);
+        Services services = group.abstraction(Services.class);
+        nodes.get(0).close();
+
+        services.replicate(Text.class, "late", text -> text).stateless().active();
+
+        ExecutionException late = assertThrows(
+                ExecutionException.class, () -> services.live("late").get(20, TimeUnit.SECONDS));
+        assertInstanceOf(NotExecutedException.class, late.getCause());
+    }
+
+    /** One that restarts needs the files of the last one. */
+    @Test
+    void a_node_can_be_closed_and_started_again_and_again(@TempDir Path folder) throws Exception {
+        String before = System.setProperty("consort.data", folder.toString());
+        try {
+            for (int i = 0; i < 60; i++) {
+                try (Node node = Node.start(NodeSettings.named("z").with("tcp", "port", "0"))) {
+                    node.join(GroupSettings.named("z")).joined().get(10, TimeUnit.SECONDS);
+                }
+            }
+        } finally {
+            if (before == null) {
+                System.clearProperty("consort.data");
+            } else {
+                System.setProperty("consort.data", before);
+            }
+        }
+    }
+
+    /** A service that does not block its callers. */
+    public interface Countdown {
+        CompletableFuture<Integer> from(int n);
+    }
+
+    @Test
+    void a_service_may_notify_its_caller_without_waiting() throws Exception {
+        int port = TestHome.freePort();
+        Services services = join("a", port, port).abstraction(Services.class);
+        Countdown outer = services.proxy(Countdown.class, "outer");
+        Text inner = services.proxy(Text.class, "inner");
+        CompletableFuture<CompletableFuture<Integer>> notification = new CompletableFuture<>();
+        Countdown caller = n ->
+                CompletableFuture.completedFuture(n == 0 ? 0 : inner.of("x").length());
+        Text notifier = text -> {
+            notification.complete(outer.from(0));
+            return text;
+        };
+        services.replicate(Countdown.class, "outer", caller).stateless().hotStandby();
+        services.replicate(Text.class, "inner", notifier).stateless().hotStandby();
+
+        assertEquals(1, outer.from(1).get(20, TimeUnit.SECONDS));
+        assertEquals(0, notification.join().get(20, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void a_service_that_calls_itself_is_refused_and_still_answers_others() throws Exception {
+        int port = TestHome.freePort();
+        Services services = join("a", port, port).abstraction(Services.class);
+        Countdown proxy = services.proxy(Countdown.class, "countdown");
+        services.replicate(
+                        Countdown.class,
+                        "countdown",
+                        n -> n == 0 ? CompletableFuture.completedFuture(0) : proxy.from(n - 1))
+                .stateless()
+                .hotStandby();
+        services.live("countdown").get(60, TimeUnit.SECONDS);
+
+        ExecutionException refused =
+                assertThrows(ExecutionException.class, () -> proxy.from(1).get(20, TimeUnit.SECONDS));
+
+        assertTrue(refused.toString().contains("one of its own methods"), refused::toString);
+        assertEquals(0, proxy.from(0).get(20, TimeUnit.SECONDS));
     }
 
     /** A service with one method. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.NoSuchElementException;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -130,12 +132,27 @@ final class Browser implements AutoCloseable {
         return driver.switchTo().activeElement();
     }
 
+    /** What a script returns that runs in the page. */
+    Object ask(String script) {
+        return driver.executeScript(script);
+    }
+
     /** Gives the page the width of a phone; how wide its content is. */
     long widthAt(int width) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", 740, "deviceScaleFactor", 1, "mobile", true));
         return (Long) driver.executeScript("return document.documentElement.scrollWidth");
+    }
+
+    /** Saves a picture of the window, if the property {@code consort.screenshots} names a folder. */
+    void screenshot(String name) throws IOException {
+        String folder = System.getProperty("consort.screenshots");
+        if (folder != null) {
+            Files.write(
+                    Files.createDirectories(Path.of(folder)).resolve(name + ".png"),
+                    driver.getScreenshotAs(OutputType.BYTES));
+        }
     }
 
     /** The page asked nobody but its own node for anything, and the browser had nothing to object to. */

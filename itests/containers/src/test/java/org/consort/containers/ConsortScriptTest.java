@@ -1,12 +1,19 @@
 package org.consort.containers;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,10 +95,95 @@ class ConsortScriptTest {
     }
 
     @Test
+    void a_home_that_would_lack_its_secrets_is_not_made() throws Exception {
+        Path home = folder.resolve("new");
+        ConsortScript.run("create", "--home", home.toString(), "--secrets", "/nowhere")
+                .expect(1)
+                .says("can't read secrets in /nowhere");
+        assertFalse(Files.exists(home));
+    }
+
+    /** As for services and in containers. The secret was once made in the new home's etc, which then looked complete. */
+    @Test
+    void a_user_without_a_home_directory_gets_the_whole_configuration() throws Exception {
+        Path home = folder.resolve("new");
+        ConsortScript.run(Map.of("HOME", "", "XDG_CONFIG_HOME", ""), "create", "--home", home.toString(), "--name", "a")
+                .expect(0);
+
+        assertTrue(Files.readString(home.resolve("etc/org.consort.node.cfg")).contains("name = a"));
+        assertTrue(Files.exists(home.resolve("etc/container.properties")));
+    }
+
+    @Test
+    void a_file_of_secrets_that_is_in_the_new_home_already_is_kept() throws Exception {
+        Path home = Files.createDirectory(folder.resolve("new"));
+        Path secrets = Files.writeString(home.resolve("secrets"), "k7 = 0123456789012345678901234567890123\n");
+
+        ConsortScript.run("create", "--home", home.toString()).expect(1).says(secrets + " is there already");
+        ConsortScript.run("create", "--home", home.toString(), "--secrets", secrets.toString())
+                .expect(0);
+
+        assertEquals("k7 = 0123456789012345678901234567890123\n", Files.readString(secrets));
+        assertTrue(
+                Files.readString(home.resolve("etc/org.consort.group-main.cfg")).contains("security = encrypted:k7"));
+    }
+
+    /** It was once taken for a new folder, and deleted with all that was in it. */
+    @Test
+    void a_folder_that_is_no_home_in_the_end_keeps_its_files() throws Exception {
+        Path file = Files.createFile(
+                Files.createDirectory(folder.resolve("precious")).resolve("thesis"));
+
+        ConsortScript.run("create", "--home", folder + "/missing/../precious", "--secrets", folder.toString())
+                .expect(1);
+
+        assertTrue(Files.exists(file));
+        assertFalse(Files.exists(folder.resolve("precious/etc")));
+    }
+
+    @Test
+    void a_home_is_made_once_however_many_try() throws Exception {
+        String home = folder.resolve("new").toString();
+        Callable<ConsortScript.Result> create = () -> ConsortScript.run("create", "--home", home);
+        ExecutorService terminals = Executors.newFixedThreadPool(4);
+        try {
+            int made = 0;
+            for (Future<ConsortScript.Result> result : terminals.invokeAll(Collections.nCopies(4, create))) {
+                made += result.get().code() == 0 ? 1 : 0;
+            }
+            assertEquals(1, made);
+        } finally {
+            terminals.shutdown();
+        }
+        assertFalse(Files.exists(Path.of(home, "etc/etc")));
+        assertTrue(Files.exists(Path.of(home, "secrets")));
+    }
+
+    @Test
     void a_home_that_cannot_be_made_is_told_with_the_way_out() throws Exception {
         Path file = Files.createFile(folder.resolve("file"));
 
         ConsortScript.run("start", "--home", file.toString()).expect(1).says("cannot make a home in " + file);
+    }
+
+    @Test
+    void a_home_that_another_user_has_made_in_a_shared_folder_is_refused() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
+        Files.setAttribute(folder, "unix:mode", 01777);
+        Path home = Files.createDirectory(folder.resolve("h"));
+        Path configuration = Files.createDirectory(home.resolve("etc"));
+
+        Files.setAttribute(home, "unix:uid", 65_534);
+        ConsortScript.run("start", "--home", home.toString()).expect(1).says(home + " belongs to another user");
+
+        Files.setAttribute(home, "unix:uid", 0);
+        Files.setAttribute(configuration, "unix:uid", 65_534);
+        ConsortScript.run("start", "--home", home.toString()).expect(1).says(configuration + " belongs to another");
+
+        Files.setAttribute(home, "unix:uid", 65_534);
+        ConsortScript.run("create", "--home", home.resolve("inner").toString())
+                .expect(1)
+                .says(home + " belongs to another user");
     }
 
     @Test

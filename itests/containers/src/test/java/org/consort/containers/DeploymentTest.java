@@ -140,6 +140,17 @@ class DeploymentTest {
         }
     }
 
+    /** Any other mode kills the helper that reports a crash, or makes a restart wait for it. */
+    @Test
+    void systemd_signals_only_the_node_and_restarts_it_after_a_crash() throws Exception {
+        assertEquals(
+                List.of("KillMode=process", "Restart=on-failure"),
+                shipped("systemd/consort.service")
+                        .lines()
+                        .filter(line -> line.matches("(KillMode|Restart)=.*"))
+                        .toList());
+    }
+
     /** Skipped, and shown as that, where there is no {@code systemd-analyze}. */
     @Test
     void the_unit_is_one_for_systemd() throws Exception {

@@ -16,8 +16,10 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
 import org.osgi.framework.startlevel.BundleStartLevel;
@@ -101,6 +103,11 @@ final class EmbeddedContainer implements AutoCloseable {
     <T> T service(Class<T> type, String filter) throws InvalidSyntaxException {
         Collection<ServiceReference<T>> found = framework.getBundleContext().getServiceReferences(type, filter);
         return framework.getBundleContext().getService(found.iterator().next());
+    }
+
+    /** Registers a service whose type is the JDK's. */
+    <T> ServiceRegistration<T> register(Class<T> type, T object, Map<String, Object> properties) {
+        return framework.getBundleContext().registerService(type, object, FrameworkUtil.asDictionary(properties));
     }
 
     /** What the container says of files in {@code deploy/} that it does not use. */

@@ -74,10 +74,23 @@ class FelixWebConsoleTest {
             browser.open("http://" + address + "consort");
             browser.await("#groups", "quorum over tcp");
 
+            awaitProblem(browser, address);
             homes.get(0).configure("org.consort.http", "port = " + port);
             Await.until(
                     "the server is back without it", () -> status(address, "any:" + token) == 404, homes.get(0)::log);
         }
+    }
+
+    /** Has a node look for a group whose seed is not there, which the list of groups has to show. */
+    private void awaitProblem(Browser browser, String address) throws Exception {
+        homes.get(0).configure("org.consort.group-lost", "name = lost", "seeds = 127.0.0.1:9");
+        Await.until(
+                "a group that is not found stands out",
+                () -> {
+                    browser.open("http://" + address + "consort");
+                    return browser.text("#groups .ui-state-error").startsWith("JOINING: no member found");
+                },
+                () -> browser.text("#groups"));
     }
 
     /** How a request is answered; 0 if nobody listens. */

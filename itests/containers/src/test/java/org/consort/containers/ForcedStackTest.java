@@ -1,5 +1,6 @@
 package org.consort.containers;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -90,6 +91,25 @@ class ForcedStackTest {
         }
         a.run("shell", "submit together").expect(0);
         assertFalse(c.log().contains("rejoins"), c.log());
+        followsItsOwnAdvice(c, List.of(a, b));
+    }
+
+    private static void followsItsOwnAdvice(TestHome home, List<TestHome> silent) throws Exception {
+        for (TestHome other : silent) {
+            signal("STOP", other);
+        }
+        Await.until("it names a command", () -> home.run("status").output().contains("--force"), home::log);
+
+        String command = home.advice();
+        home.run("shell", command).expect(1).says("Nothing was done").says("--yes");
+        home.run("shell", command + " --yes").expect(0);
+
+        home.run("shell", "submit again").expect(0);
+        assertEquals(1, members(home));
+        // They would wait for a view of their own if they were stopped now.
+        for (TestHome other : silent) {
+            signal("KILL", other);
+        }
     }
 
     private static String state(TestHome home) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -14,8 +15,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,8 @@ class HttpTest {
     private static final String DOCUMENTED = "http://127.0.0.1:7880/v1/groups/main";
     private static final String GROUPS = "/v1/groups/" + TestHome.GROUP;
 
+    private static final String PASSWORD = "0123456789abcdef0123456789abcdef";
+
     @TempDir
     private Path folder;
 
@@ -38,10 +43,19 @@ class HttpTest {
     @BeforeEach
     void startAll() throws Exception {
         homes = TestHome.make(folder, "a", "b", "c");
+        Path tokens = homes.get(0).folder().resolve("data/http-tokens");
+        Files.createDirectories(tokens.getParent());
+        Files.createFile(tokens, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.write(
+                tokens, List.of("ann = " + PASSWORD, "shop:write = w" + PASSWORD, "prometheus:read = r" + PASSWORD));
         for (TestHome home : homes) {
             int port = TestHome.freePort();
             home.configure("org.consort.http", "port = " + port, "events.always = true");
-            home.configure("org.consort.scheduler-" + TestHome.GROUP, "group = " + TestHome.GROUP, "slots = 1");
+            home.configure(
+                    "org.consort.scheduler-" + TestHome.GROUP,
+                    "group = " + TestHome.GROUP,
+                    "slots = 1",
+                    "unprotected = true");
             servers.add("http://127.0.0.1:" + port);
             home.run("start", "--wait", "90").expect(0);
         }
@@ -113,8 +127,6 @@ class HttpTest {
         List<Curl> examples = Curl.in(DOCS.resolve("http.md"));
         assertTrue(examples.size() > 40, "only " + examples.size() + " examples");
         JsonNode lock = new ObjectMapper().createObjectNode();
-        String password = Files.readString(homes.get(0).folder().resolve("data/http-tokens"))
-                .replaceAll(".*= |\\s", "");
         for (Curl example : examples) {
             Curl request = example.with(DOCUMENTED, servers.get(0) + GROUPS)
                     .with("http://127.0.0.1:7880", servers.get(0))
@@ -122,7 +134,7 @@ class HttpTest {
                     .with("TOKEN", lock.path("token").asText());
             if (!request.user().isEmpty()) {
                 assertEquals(401, status(new Curl(request.method(), request.address(), request.body())));
-                request = request.with("PASSWORD", password);
+                request = request.with("PASSWORD", PASSWORD);
             }
             if (request.address().contains("/events")) {
                 try (BufferedReader lines = events(request.address())) {
@@ -137,6 +149,55 @@ class HttpTest {
             assertEquals(expected, response.statusCode(), request + ": " + response.body());
             lock = answer.has("token") ? answer : lock;
         }
+    }
+
+    @Test
+    void a_token_with_a_role_gives_no_other_rights() throws Exception {
+        String[] paths = {"", "/statistics", "/tables/stock/rows", "/events", "/jobs", "/jobs/none/output"};
+        for (String path : paths) {
+            boolean isData = path.startsWith("/tables") || path.equals("/events");
+            boolean isJob = path.startsWith("/jobs");
+            assertEquals(isData || isJob, isDenied("r", "GET", path, ""), path);
+            assertEquals(isJob, isDenied("w", "GET", path, ""), path);
+            assertEquals(false, isDenied("", "GET", path, ""), path);
+        }
+        assertEquals(true, isDenied("r", "PUT", "/tables/stock", ""));
+        assertEquals(false, isDenied("w", "PUT", "/tables/stock", ""));
+        assertEquals(true, isDenied("w", "GET", "/tables/scheduler.jobs/rows", ""));
+        String quorum = "{\"protocol\": \"quorum\"}";
+        assertEquals(true, isDenied("w", "PUT", "/stack", quorum));
+        assertEquals(false, isDenied("", "PUT", "/stack", quorum));
+
+        assertTrue(homes.get(0).log().contains("user=ann PUT " + GROUPS + "/stack status=200"), homes.get(0)::log);
+        String metrics = ask(new Curl("GET", servers.get(0) + "/metrics", ""));
+        assertTrue(metrics.contains("consort_http_denied_requests_total 9.0"), metrics);
+    }
+
+    private boolean isDenied(String role, String method, String path, String body) throws Exception {
+        Curl request = new Curl(method, servers.get(0) + GROUPS + path, body, "any:" + role + PASSWORD);
+        HttpResponse<InputStream> response = client.send(request.request(), BodyHandlers.ofInputStream());
+        response.body().close();
+        return response.statusCode() == 403;
+    }
+
+    @Test
+    void a_node_that_stops_answers_the_requests_in_progress() throws Exception {
+        String all = "{\"scopes\": [{\"table\": \"stock\"}], \"waitMillis\": 20000}";
+        ask(new Curl("PUT", servers.get(1) + GROUPS + "/tables/stock", ""));
+        ask(new Curl("POST", servers.get(1) + GROUPS + "/locks", all));
+        CompletableFuture<HttpResponse<String>> waiting = client.sendAsync(
+                new Curl("POST", servers.get(0) + GROUPS + "/locks", all).request(), BodyHandlers.ofString());
+        Await.until(
+                "it waits",
+                () -> ask(new Curl("GET", servers.get(1) + GROUPS + "/locks", ""))
+                        .contains("\"held\":false"),
+                homes.get(0)::log);
+
+        homes.get(0).run("stop").expect(0);
+
+        assertEquals(503, waiting.join().statusCode(), waiting.join()::body);
+        assertTrue(waiting.join().body().contains("stopping"), waiting.join()::body);
+        assertEquals(false, homes.get(0).log().contains("a request failed"), homes.get(0)::log);
     }
 
     @Test
@@ -165,8 +226,21 @@ class HttpTest {
                         "POST", server + GROUPS + "/locks", "{\"scopes\": [{\"table\": \"scheduler.jobs\"}]}")));
         String open = "{\"protocol\": \"ring\", \"security\": \"encrypted\"}";
         assertEquals(401, status(new Curl("PUT", server + GROUPS + "/stack", open)));
+        String plain = "{\"protocol\": \"ring\", \"transport\": \"plain\"}";
+        assertEquals(401, status(new Curl("PUT", server + GROUPS + "/stack", plain)));
+        invalidFilesDoNotCloseTheGroup(homes.get(1));
         submit(0, "end", "end");
         assertEquals(List.of("begin", "end"), messagesUntil(1, "end"));
+    }
+
+    private static void invalidFilesDoNotCloseTheGroup(TestHome home) throws Exception {
+        String pid = "org.consort.group-" + TestHome.GROUP;
+        String valid = Files.readString(home.folder().resolve("etc/" + pid + ".cfg"));
+        for (String key : List.of("polcy", "damping.ms")) {
+            home.configure(pid, valid, key + " = x");
+            Await.until("the file is refused", () -> home.log().contains("'" + key + "'"), home::log);
+        }
+        home.run("status").says("ACTIVE").says(pid + ".cfg is not used");
     }
 
     /** All that a request could change. */

@@ -66,6 +66,11 @@ final class Jars {
         return user(folder, "test-notary", "org.consort,org.consort.database,org.consort.scheduler", "SchedulerLoad");
     }
 
+    /** The bundle with a protocol that fails on demand. */
+    static Path faultyProtocol(Path folder) throws IOException {
+        return user(folder, "test-faulty", "org.consort,org.consort.spi,org.consort.spi.protocol", "FaultyProtocol");
+    }
+
     /** A user's bundle; its first class is the activator. */
     private static Path user(Path folder, String name, String imports, String... classes) throws IOException {
         Manifest manifest = new Manifest();

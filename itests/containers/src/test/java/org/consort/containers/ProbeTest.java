@@ -8,12 +8,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The answers that probes get while a container starts. */
+/** The answers that probes get while a container starts, and when its protocol fails. */
 class ProbeTest {
 
     /** Two probes in a row fail only if nobody answers for as long as the shipped {@code livenessProbe} waits between them. */
@@ -62,5 +63,50 @@ class ProbeTest {
         } finally {
             home.run("stop", "--force");
         }
+    }
+
+    @Test
+    void a_protocol_that_orders_nothing_or_throws_is_reported_with_what_helps() throws Exception {
+        TestHome home = TestHome.make(folder, "a").get(0);
+        int port = TestHome.freePort();
+        home.configure("org.consort.http", "port = " + port);
+        Jars.faultyProtocol(Files.createDirectories(home.folder().resolve("deploy")));
+        try {
+            home.run("start", "--wait", "60").expect(0);
+            Await.until(
+                    "the protocol",
+                    () -> home.run("shell", "stack list").output().contains("faulty"),
+                    home::log);
+            home.run("shell", "stack set faulty window.bytes=90000").expect(0);
+
+            provoke("stall", home, port);
+            assertEquals(200, status(port, "live"));
+            String command = home.advice();
+            home.run("status").expect(2).says("BLOCKED").says("nothing was ordered for 5 s");
+            home.run("doctor").expect(1).says("nothing was ordered for 5 s").says(command);
+            assertTrue(
+                    home.log()
+                            .lines()
+                            .anyMatch(line -> line.matches(".*WARN.*CONSORT-H306.*") && line.contains(command)),
+                    home::log);
+
+            home.run("shell", command + " --yes").expect(0);
+            home.run("shell", "submit again").expect(0);
+            home.run("shell", "stack show").says("faulty{window.bytes=90000}");
+
+            provoke("throw", home, port);
+            home.run("status").expect(2).says("LEFT").says("planted").says("until it is restarted");
+        } finally {
+            home.run("stop", "--force");
+        }
+    }
+
+    /** Makes the protocol of a ready node fail, and waits until the node is not ready. */
+    private void provoke(String fault, TestHome home, int port) throws Exception {
+        Await.until("ready", () -> status(port, "ready") == 200, home::log);
+        Files.createFile(home.folder().resolve(fault));
+        Curl message = new Curl("POST", "http://127.0.0.1:" + port + "/v1/groups/test/messages", "hello");
+        var unused = client.sendAsync(message.request(), HttpResponse.BodyHandlers.discarding());
+        Await.until("not ready", () -> status(port, "ready") == 503, home::log);
     }
 }

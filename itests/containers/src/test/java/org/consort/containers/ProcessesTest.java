@@ -2,18 +2,26 @@ package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Containers as separate processes, run by the script that people run. */
 class ProcessesTest {
@@ -34,12 +42,16 @@ class ProcessesTest {
     void start_waits_for_the_group_and_status_tells_all_three_states() throws Exception {
         TestHome home = make("a").get(0);
 
+        // An editor may leave a space after the name.
+        home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
+        home.configure("org.consort.http", "port = " + TestHome.freePort());
         home.run("status").expect(1).says("not running");
         home.run("start").expect(0).says("ACTIVE");
         home.run("status").expect(0).says(TestHome.GROUP);
         assertTrue(home.status().contains("\"healthy\":true"), home.status());
         home.run("start").expect(0).says("running already");
-        home.run("stop").expect(0).says("stopped");
+        // A node once waited 5 s for its own port when it stopped.
+        assertTimeout(Duration.ofSeconds(5), () -> home.run("stop")).expect(0).says("stopped");
         home.run("status").expect(1);
         assertFalse(Files.exists(home.folder().resolve("run/shell.sock")));
     }
@@ -99,7 +111,13 @@ class ProcessesTest {
         home.configure("org.consort.group", "name = other");
         home.configure("org.consort.node-b", "name = b");
 
-        Await.until("both are told", () -> home.run("status").output().contains("org.consort.node-b"), home::log);
+        Await.until(
+                "both are read",
+                () -> {
+                    String status = home.run("status").output();
+                    return status.contains("org.consort.node-b") && !status.contains("not in force yet");
+                },
+                home::log);
         home.run("status")
                 .expect(2)
                 .says("its name must be org.consort.group-NAME.cfg")
@@ -125,7 +143,7 @@ class ProcessesTest {
     }
 
     @Test
-    void a_port_that_is_taken_is_named_with_what_to_do() throws Exception {
+    void a_port_that_is_taken_is_named_with_what_to_do_and_tried_again() throws Exception {
         TestHome home = make("a").get(0);
         try (java.net.ServerSocket taken =
                 new java.net.ServerSocket(home.port(), 1, java.net.InetAddress.getLoopbackAddress())) {
@@ -135,6 +153,7 @@ class ProcessesTest {
                     () -> home.run("status").output().contains("cannot listen on 127.0.0.1:" + taken.getLocalPort()),
                     home::log);
         }
+        Await.until("it listens when the port is free", () -> home.run("status").code() == 0, home::log);
     }
 
     @Test
@@ -188,18 +207,108 @@ class ProcessesTest {
     }
 
     @Test
-    void a_killed_container_leaves_the_view_and_comes_back_in_its_home() throws Exception {
-        List<TestHome> three = make("a", "b", "c");
-        for (TestHome home : three) {
+    void the_last_of_three_continues_after_two_kills_and_the_first_seed_rejoins_it() throws Exception {
+        for (TestHome home : create("a", "b", "c")) {
             home.run("start", "--wait", "60").expect(0);
         }
-        TestHome killed = three.get(0);
-        ProcessHandle.of(killed.pid()).orElseThrow().destroyForcibly();
+        TestHome first = homes.get(0);
+        TestHome last = homes.get(2);
+        ConsortScript.run("db", "create", "t", "--home", "" + first.folder()).expect(0);
 
-        Await.until("a view of two", () -> hasMembers(three.get(1), "b", "c"), three.get(1)::log);
-        killed.run("status").expect(1);
-        killed.run("start", "--wait", "60").expect(0);
-        Await.until("a view of three", () -> hasMembers(three.get(2), "b", "c", "a"), three.get(2)::log);
+        signal("KILL", first.pid());
+        Await.until("a view of two", () -> hasMembers(last, "b", "c"), last::log);
+        first.run("status").expect(1);
+        signal("KILL", homes.get(1).pid());
+        Await.until("a view of one", () -> hasMembers(last, "c"), last::log);
+        ConsortScript.run("db", "put", "t", "x", "kept", "--home", "" + last.folder())
+                .expect(0);
+        first.run("start", "--wait", "60").expect(0);
+
+        Await.until("the first seed is back", () -> hasMembers(last, "c", "a"), last::log);
+        ConsortScript.run("db", "get", "t", "x", "--home", "" + first.folder())
+                .expect(0)
+                .says("kept");
+    }
+
+    @Test
+    void protection_is_not_removed_without_a_token() throws Exception {
+        TestHome home = create("a").get(0);
+        int port = TestHome.freePort();
+        home.configure("org.consort.http", "port = " + port);
+        home.run("start", "--wait", "60").expect(0);
+
+        for (String level : List.of("none", "authenticated")) {
+            Curl change = new Curl(
+                    "PUT",
+                    "http://127.0.0.1:" + port + "/v1/groups/main/stack",
+                    "{\"protocol\": \"ring\", \"security\": \"" + level + "\"}");
+            assertEquals(
+                    401,
+                    HttpClient.newHttpClient()
+                            .send(change.request(), BodyHandlers.discarding())
+                            .statusCode());
+        }
+
+        home.run("shell", "stack show").expect(0).says("encrypted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "doctor"})
+    void a_full_disk_is_named_by(String verb) throws Exception {
+        assumeTrue(onSmallDisk("true").code() == 0, "needs the right to mount a file system");
+
+        onSmallDisk("""
+    "$0" create --port %d
+    cat /dev/zero >"$HOME/filler" 2>/dev/null
+    "$0" %s
+    """.formatted(TestHome.freePort(), verb))
+                .expect(1)
+                .says("is full")
+                .says("free some space");
+    }
+
+    /** The disk, and all processes that the script has started, are gone when it ends. */
+    private ConsortScript.Result onSmallDisk(String script) throws Exception {
+        Path disk = Files.createDirectories(folder.resolve("disk"));
+        ProcessBuilder shell = new ProcessBuilder(
+                "env",
+                "unshare",
+                "--pid",
+                "--kill-child",
+                "--mount-proc",
+                "sh",
+                "-c",
+                "mount -t tmpfs -o size=2m tmpfs \"$HOME\" || exit\n" + script,
+                ConsortScript.distribution().resolve("bin/consort").toString());
+        shell.environment().remove("XDG_CONFIG_HOME");
+        shell.environment().putAll(Map.of("HOME", disk.toString(), "CONSORT_HOME", disk + "/a"));
+        return ConsortScript.run(shell, folder.resolve("output"), 120);
+    }
+
+    /** Homes as {@code consort create} makes them. Only the first two nodes are seeds. */
+    private List<TestHome> create(String... names) throws Exception {
+        for (String name : names) {
+            homes.add(new TestHome(folder.resolve(name), name, "127.0.0.1:" + TestHome.freePort()));
+        }
+        String seeds =
+                String.join(",", homes.stream().limit(2).map(TestHome::address).toList());
+        String secrets = Files.writeString(folder.resolve("secrets"), "k1 = " + "0123456789abcdef".repeat(2))
+                .toString();
+        for (TestHome home : homes) {
+            home.run(
+                            "create",
+                            "--name",
+                            home.name(),
+                            "--port",
+                            "" + home.port(),
+                            "--seeds",
+                            seeds,
+                            "--secrets",
+                            secrets)
+                    .expect(0);
+            home.configure("org.consort.http", "port = " + TestHome.freePort());
+        }
+        return homes;
     }
 
     private List<TestHome> make(String... names) throws Exception {

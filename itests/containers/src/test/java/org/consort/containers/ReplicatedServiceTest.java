@@ -1,6 +1,9 @@
 package org.consort.containers;
 
+import static java.util.stream.Collectors.toSet;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.InputStream;
@@ -10,6 +13,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntBinaryOperator;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceException;
+import org.osgi.framework.ServiceRegistration;
 
 /** Services that a user's bundle has replicated by service properties: their bundles are updated, their members killed. */
 class ReplicatedServiceTest {
@@ -94,6 +102,47 @@ class ReplicatedServiceTest {
         awaitMore(tellers);
         homes.get(2).run("shell", "service list").expect(0).says("hot-standby").says("active");
         assertNothingLost(tellers, () -> evidence(tellers));
+    }
+
+    @Test
+    void proxies_follow_the_specification_of_remote_services() throws Exception {
+        for (TestHome home : TestHome.make(folder, "a", "b")) {
+            containers.add(new EmbeddedContainer(home));
+        }
+        Map<String, Object> properties = new HashMap<>(Map.of(
+                "service.exported.interfaces", "*",
+                "service.exported.configs", "consort.active",
+                "consort.group", "test",
+                "consort.service.stateless", true,
+                "region", "eu",
+                "sizes", new int[] {1, 2},
+                ".private", "secret"));
+        ServiceRegistration<IntBinaryOperator> registration =
+                containers.get(0).register(IntBinaryOperator.class, Math::addExact, properties);
+        String type = IntBinaryOperator.class.getName();
+
+        Map<String, Object> seen = containers.get(1).awaitService(type, "(&(service.imported=true)(region=eu))");
+        assertArrayEquals(new int[] {1, 2}, (int[]) seen.get("sizes"));
+        assertEquals(
+                Set.of(),
+                seen.keySet().stream()
+                        .filter(key -> key.matches("\\..*|service\\.exported.*"))
+                        .collect(toSet()));
+        IntBinaryOperator sum = containers.get(1).service(IntBinaryOperator.class, "(region=eu)");
+        assertEquals(5, sum.applyAsInt(2, 3));
+        ServiceException overflow = assertThrows(ServiceException.class, () -> sum.applyAsInt(Integer.MAX_VALUE, 3));
+        assertEquals(ServiceException.REMOTE, overflow.getType());
+
+        properties.put("region", "us");
+        registration.setProperties(FrameworkUtil.asDictionary(properties));
+        containers.get(1).awaitService(type, "(region=us)");
+        assertEquals(5, sum.applyAsInt(2, 3));
+
+        registration.unregister();
+        containers.get(1).awaitNoService(type);
+        ServiceException gone = assertThrows(ServiceException.class, () -> sum.applyAsInt(2, 3));
+        assertEquals(ServiceException.REMOTE, gone.getType());
+        assertTrue(gone.getCause().toString().contains("NO_SUCH_TARGET"), gone.toString());
     }
 
     private static void replace(EmbeddedContainer container, String name, Path jar) throws Exception {

@@ -1,5 +1,7 @@
 package org.consort.containers;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,15 +18,20 @@ class RestrictedHomeTest {
 
     private static final long SECONDS = 120;
     private static final int NOBODY = 65_534;
+    private static final int SOMEBODY = 65_533;
 
     @TempDir
     private Path folder;
+
+    private int port;
 
     @BeforeEach
     void start() throws Exception {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         TestHome home = TestHome.make(folder, "a").get(0);
-        home.configure("org.consort.http", "port = " + TestHome.freePort());
+        port = TestHome.freePort();
+        home.configure("org.consort.http", "port = " + port);
+        home.configure("org.consort.scheduler-test", "group = test", "slots = 1", "unprotected = true");
         // The other user may not be able to read the build's folder.
         String distribution = ConsortScript.distribution().toAbsolutePath().toString();
         as("", "cp -R " + distribution + " dist && mv home0 größe && chmod 555 größe/etc")
@@ -47,8 +54,11 @@ class RestrictedHomeTest {
 
     /** Runs a command of the script as a user without rights. */
     private ConsortScript.Result consort(String command) throws IOException, InterruptedException {
-        String user = isRoot() ? "setpriv --reuid=" + NOBODY + " --regid=" + NOBODY + " --clear-groups" : "";
-        return as(user, "dist/bin/consort " + command + " --home größe");
+        return as(isRoot() ? user(NOBODY) : "", "dist/bin/consort " + command + " --home größe");
+    }
+
+    private static String user(int id) {
+        return "setpriv --reuid=" + id + " --regid=" + id + " --clear-groups";
     }
 
     /** Runs a line of a shell without a locale. This JVM may have none either, so the letters go through a file. */
@@ -71,11 +81,32 @@ class RestrictedHomeTest {
         consort("db put t grüße elf").expect(0);
         consort("db get t größe").expect(0).says("zwölf");
         consort("db get t grüße").expect(0).says("elf");
+        runJob("größe");
+        consort("job output j").expect(0).says("größe");
         consort("status").expect(0);
 
         consort("stack set quorum").expect(0);
 
         consort("status").expect(2).says("can't be written").says("the group runs on 'quorum'");
         consort("doctor").expect(1).says("let the container's user write to etc/");
+    }
+
+    @Test
+    void other_users_of_the_machine_do_not_see_the_commands_and_the_output_of_jobs() throws Exception {
+        assumeTrue(isRoot(), "only root can be another user");
+        runJob("confidential");
+        for (String words : List.of("job show j", "job output j")) {
+            String command = "dist/bin/consort " + words + " --at 127.0.0.1:" + port;
+            as(user(SOMEBODY), command).expect(1).says("can have secrets");
+            as(user(NOBODY), command).expect(0).says("confidential");
+        }
+        for (String own : List.of("log", "data")) {
+            as(user(SOMEBODY), "ls größe/" + own).says("Permission denied");
+        }
+    }
+
+    private void runJob(String word) throws IOException, InterruptedException {
+        consort("shell 'job submit --id j -- /bin/echo " + word + "'").expect(0);
+        consort("shell job wait j").expect(0);
     }
 }

@@ -58,7 +58,12 @@ class SchedulerCrashTest {
         homes = TestHome.make(folder, "a", "b", "c", "witness");
         for (TestHome home : homes) {
             String slots = home.name().equals("witness") ? "0" : "4";
-            home.configure("org.consort.scheduler-test", "group = test", "slots = " + slots, "history = 2000");
+            home.configure(
+                    "org.consort.scheduler-test",
+                    "group = test",
+                    "slots = " + slots,
+                    "unprotected = true",
+                    "history = 2000");
         }
         for (TestHome home : homes.subList(0, 3)) {
             home.run("start", "--wait", "60").expect(0);
@@ -90,11 +95,14 @@ class SchedulerCrashTest {
         for (int number = client; number < JOBS; number += 3) {
             open.add("job" + number);
         }
-        return CompletableFuture.runAsync(() -> {
-            for (int at = client; !open.isEmpty(); at++) {
-                open.removeAll(submit(homes.get(at % 3), open));
-            }
-        });
+        // Not in the common pool: on JDK 25 it may have one thread only, which Process.onExit needs.
+        return CompletableFuture.runAsync(
+                () -> {
+                    for (int at = client; !open.isEmpty(); at++) {
+                        open.removeAll(submit(homes.get(at % 3), open));
+                    }
+                },
+                task -> new Thread(task, "client " + client).start());
     }
 
     private TreeSet<String> submit(TestHome at, TreeSet<String> ids) {

@@ -1,6 +1,7 @@
 package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowClientsTest {
 
     private static final int CLIENTS = 150;
+    private static final int CONNECTIONS = 400;
     private static final String GROUP = "/v1/groups/" + TestHome.GROUP;
     private static final String LOCK = "{\"scopes\":[{\"table\":\"t\",\"key\":\"x\"}],\"leaseMillis\":600000}";
 
@@ -42,13 +46,15 @@ class SlowClientsTest {
     static void start() throws Exception {
         home = TestHome.make(folder, "a").get(0);
         port = TestHome.freePort();
-        home.configure("org.consort.http", "port = " + port);
+        home.configure("org.consort.http", "port = " + port, "connections.limit = " + CONNECTIONS);
         home.run("start", "--wait", "90").expect(0);
     }
 
     @AfterAll
     static void stop() throws Exception {
         home.run("stop", "--force").says("had the only copy of its state, in memory");
+        // All requests have ended now, so the log is complete.
+        assertFalse(home.log().contains("ERROR") || home.log().contains("\tat "), home::log);
     }
 
     @AfterEach
@@ -91,6 +97,95 @@ class SlowClientsTest {
                 "");
     }
 
+    /** Reads a response up to this text. */
+    private static String readUntil(Socket socket, String end) throws IOException {
+        // Less than the time after which the server closes any idle connection.
+        socket.setSoTimeout(20_000);
+        StringBuilder text = new StringBuilder();
+        while (text.indexOf(end) < 0) {
+            int next = socket.getInputStream().read();
+            assertTrue(next >= 0 && text.indexOf("\"quiet\"") == text.lastIndexOf("\"quiet\""), text::toString);
+            text.append((char) next);
+        }
+        return text.toString();
+    }
+
+    @Test
+    void at_the_limit_of_connections_idle_ones_are_closed_but_streams_and_waiting_requests_are_not() throws Exception {
+        read("PUT", "/tables/idle", "");
+        String lock = LOCK.replace("\"t\"", "\"idle\"");
+        JsonNode held = read("POST", "/locks", lock);
+        Socket waiter = send("POST", "/locks", lock.length(), lock);
+        Socket reader = send("GET", "/events", 0, "");
+        readUntil(reader, "begin");
+        List<Socket> idle = new ArrayList<>();
+        for (int i = 0; i < CONNECTIONS + 20; i++) {
+            idle.add(new Socket(InetAddress.getLoopbackAddress(), port));
+        }
+        open.addAll(idle);
+
+        readUntil(send("POST", "/messages", 5, "still"), "acked");
+        assertTrue(home.log().contains("which is its limit"), home::log);
+        readUntil(reader, "still");
+        for (Socket each : idle) {
+            each.close();
+        }
+        unlock(held);
+        readUntil(waiter, "\r\n\r\n");
+        unlock(new ObjectMapper().readTree(readUntil(waiter, "\"}")));
+    }
+
+    @Test
+    void clients_that_send_their_headers_byte_by_byte_do_not_lock_others_out() throws Exception {
+        List<Socket> slow = new ArrayList<>();
+        for (int i = 0; i < CONNECTIONS + 20; i++) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+            open.add(socket);
+            slow.add(socket);
+            socket.getOutputStream().write("GET / HTTP/1.1\r\nX: ".getBytes(StandardCharsets.UTF_8));
+        }
+        Socket other = send("GET", "/view", 0, "");
+
+        Await.until(
+                "another client is answered",
+                () -> {
+                    slow.removeIf(socket -> !sendsOneByte(socket));
+                    return other.getInputStream().available() > 0;
+                },
+                home::log);
+    }
+
+    private static boolean sendsOneByte(Socket socket) {
+        try {
+            socket.getOutputStream().write('x');
+            return true;
+        } catch (IOException closedByTheServer) {
+            return false;
+        }
+    }
+
+    @Test
+    void the_body_of_a_request_for_a_stream_is_ignored() throws Exception {
+        assertTrue(readUntil(send("GET", "/pulse", 1, "x"), "\r\n\r\n").contains("text/event-stream"));
+    }
+
+    @Test
+    void a_reader_that_comes_from_another_history_is_told_so_and_gets_the_new_messages() throws Exception {
+        readUntil(send("GET", "/events", 0, ""), "begin");
+        String seen = "1:" + read("POST", "/messages", "first").at("/receipt/index");
+        String line = read("GET", "/view", "").get("line").asText();
+        read("POST", "/messages", "second");
+
+        for (String id : List.of(seen, seen + ":" + line)) {
+            String events = readUntil(send("GET", "/events?after=" + id, 0, ""), "second");
+            assertTrue(!events.contains("compacted") && !events.contains("first"), events);
+        }
+        for (String id : List.of("1:1000000", "9" + seen, seen + ":abc")) {
+            String events = readUntil(send("GET", "/events?after=" + id, 0, ""), "second");
+            assertTrue(events.contains("compacted") && events.contains("first"), events);
+        }
+    }
+
     @Test
     void bodies_that_never_come_and_answers_that_nobody_reads() throws Exception {
         read("PUT", "/tables/large", "");
@@ -113,17 +208,42 @@ class SlowClientsTest {
     void clients_that_wait_for_a_lock_do_not_keep_its_holder_from_releasing_it() throws Exception {
         read("PUT", "/tables/t", "");
         JsonNode held = read("POST", "/locks", LOCK);
+        CompletableFuture<HttpResponse<String>> second = client.sendAsync(
+                new Curl("POST", "http://127.0.0.1:" + port + GROUP + "/locks", LOCK).request(),
+                BodyHandlers.ofString());
+        Await.until("one waits", () -> locks() == 2, home::log);
         for (int i = 0; i < CLIENTS; i++) {
             send("POST", "/locks", LOCK.length(), LOCK);
         }
-        Await.until("all wait", () -> locks() == CLIENTS + 1, home::log);
+        Await.until("all wait", () -> locks() == CLIENTS + 2, home::log);
 
-        disconnect();
         unlock(held);
+        JsonNode passedOn =
+                new ObjectMapper().readTree(second.get(60, TimeUnit.SECONDS).body());
+        assertEquals(CLIENTS + 1, locks());
+        disconnect();
+        unlock(passedOn);
 
         Await.until("no lock is left for a client that has gone", () -> locks() == 0, home::log);
         JsonNode next = read("POST", "/locks", LOCK);
         assertTrue(next.has("token"));
         unlock(next);
+    }
+
+    /** {@link #stop} checks the log. */
+    @Test
+    void readers_of_streams_disconnect_without_an_error_in_the_log() throws Exception {
+        for (int i = 0; i < 8; i++) {
+            Socket reader = send("GET", i < 4 ? "/events" : "/pulse", 0, "");
+            reader.setSoTimeout(60_000);
+            assertEquals("HTTP/1.1 200", new String(reader.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+            // Every other one resets its connection.
+            reader.setSoLinger(i % 2 == 0, 0);
+        }
+        disconnect();
+
+        for (int i = 0; i < 20; i++) {
+            read("POST", "/messages", "nobody reads this");
+        }
     }
 }

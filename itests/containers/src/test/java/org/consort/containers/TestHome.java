@@ -84,6 +84,12 @@ record TestHome(Path folder, String name, String address) {
                 .output();
     }
 
+    /** The shell command that {@code status} recommends for a blocked group. */
+    String advice() throws IOException, InterruptedException {
+        String status = run("status").says("consort shell \"").output();
+        return status.replaceFirst("(?s).*?consort shell \"([^\"]*)\".*", "$1");
+    }
+
     String status() throws IOException, InterruptedException {
         return run("status", "--json").output();
     }

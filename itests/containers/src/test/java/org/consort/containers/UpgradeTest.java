@@ -1,5 +1,6 @@
 package org.consort.containers;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -95,17 +96,46 @@ class UpgradeTest {
         Path next = next();
         shell("tar", "-czf", "next.tar.gz", "next").expect(0);
 
+        // What was wrong before is no reason to go back.
+        Path stray = Files.writeString(installed.resolve("etc/org.consort.grup-main.cfg"), "name = main\n");
+
+        Await.until("the file is read", () -> consort("status").code() == 2, () -> "see the container's log");
+
         consort("upgrade", folder.resolve("next.tar.gz").toString()).expect(0).says("upgraded");
 
+        Files.delete(stray);
+        Await.until("no problem is left", () -> consort("status").code() == 0, () -> "see the container's log");
         assertServes("99.0.0");
         assertFalse(bundles(installed).toString().contains("SNAPSHOT"));
 
-        consort("upgrade", folder.resolve("output").toString()).expect(1).says("is it an archive of Consort?");
+        consort("upgrade", folder.resolve("output").toString()).expect(1).says("cannot unpack");
         for (Path jar : bundles(next)) {
             Files.write(jar, new byte[1]);
         }
+        Files.createFile(next.resolve("NEWS"));
+        // Nor is an earlier problem a reason to keep a version that does not start.
+        Files.writeString(stray, "name = main\n");
+        Await.until("the file is read", () -> consort("status").code() == 2, () -> "see the container's log");
         consort("upgrade", next.toString()).expect(1).says("the old one comes back");
+        Files.delete(stray);
+        Await.until("no problem is left", () -> consort("status").code() == 0, () -> "see the container's log");
 
         assertServes("99.0.0");
+        assertFalse(Files.exists(installed.resolve("NEWS")));
+        assertFalse(Files.exists(installed.resolve(".upgrade")));
+    }
+
+    @Test
+    void a_newer_version_that_is_unpacked_over_an_older_one_runs_alone() throws Exception {
+        consort("stop").expect(0);
+        shell("cp", "-R", next().resolve("bundles").toString(), installed.toString())
+                .expect(0);
+
+        consort("start", "--wait", "60").expect(0);
+
+        assertServes("99.0.0");
+        String hosts = consort("shell", "lb consort-host").output();
+        assertEquals(1, hosts.lines().filter(line -> line.contains(":: Host")).count(), hosts);
+        shell("cat", "consort/log/console.log").says(Jars.of("consort-host").getFileName() + " is ignored");
     }
 }

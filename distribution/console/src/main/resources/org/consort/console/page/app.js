@@ -3,12 +3,15 @@
 import { byId, h, say } from "./dom.js";
 import { Feed, problem } from "./feed.js";
 import { Figure } from "./figure.js";
+import { Table, consoleOf, linkTo } from "./members.js";
 import { Plot } from "./plot.js";
 import { History, Log } from "./record.js";
 import { Stack } from "./stack.js";
-import { bytes, count, headline, micros, story } from "./words.js";
+import { alarm, count, headline, micros, story } from "./words.js";
 
 const SAMPLES = 125;
+const LINKS = 5;
+const GROUPS_MILLIS = 5000;
 const asked = () => new URLSearchParams(location.hash.slice(1));
 
 function ask(name, value) {
@@ -25,6 +28,7 @@ class Page {
   events = [];
   samples = [];
   figure = new Figure(byId("figure"));
+  table = new Table(byId("table"));
   stack = new Stack(byId("stack"));
   history = new History(byId("history"));
   log = new Log(byId("log"), (text) => ask("find", text));
@@ -58,28 +62,30 @@ class Page {
     this.group = { ...group, rate: rates.entries };
     document.title = `${group.name}: ${headline(group)}`;
     say(byId("headline"), headline(group));
-    say(byId("story"), group.state === "ACTIVE" ? story(group, this.events, rates.time) : `${group.state === "BLOCKED" ? "It is blocked: " : ""}${group.why}`);
-    byId("story").classList.toggle("bad", group.state !== "ACTIVE");
+    say(byId("story"), story(group, this.events, rates.time));
+    document.body.dataset.alarm = alarm(group);
     this.figure.show(this.group, events);
     this.stack.show(this.group, this.events);
     this.history.show(this.events);
     this.throughput.show(this.samples, this.events);
     this.latency.show(this.samples, this.events);
-    this.table();
+    this.table.show(group);
     say(byId("foot"), `Seen by ${group.self}. Entry ${count(group.view?.index ?? 0)} began view ${group.view?.number ?? 0}; epoch ${group.epoch}.`);
   }
 
-  table() {
-    const figure = (value, write) => h("td", { class: "number" }, value === undefined ? "–" : write(value));
-    byId("table").tBodies[0].replaceChildren(...this.group.members.map((member) =>
-      h("tr", { "data-member": member.name }, h("th", { scope: "row" }, member.name, member.self ? h("small", {}, "this node") : ""), h("td", { class: member.suspected ? "bad" : member.role }, member.suspected ? "suspected" : member.role), figure(member.roundTripMicros, micros), figure(member.inFlightBytes, bytes), figure(member.behind, count))));
-  }
-
   trouble(text) {
+    if (text !== this.told) {
+      this.told = text;
+      const others = (this.group?.members ?? []).filter((member) => !member.self && !member.suspected);
+      const links = others.map((member) => [member, consoleOf(member, this.group)]).filter(([, address]) => address).slice(0, LINKS);
+      byId("trouble").replaceChildren(text, links.length > 0 ? h("p", {}, "Other consoles: ", ...links.map((link) => linkTo(...link))) : "");
+    }
     byId("trouble").hidden = !text;
-    say(byId("trouble"), text);
     document.body.classList.toggle("stale", Boolean(text));
-    say(byId("line"), text ? "not connected" : "live");
+    say(byId("line"), text ? "not connected" : "connected");
+    if (text) {
+      document.title = `${this.feed.group}: not connected`;
+    }
   }
 
   tabs() {
@@ -128,14 +134,32 @@ function theme() {
   apply();
 }
 
-async function begin() {
-  theme();
+async function load() {
   let groups = [];
   const why = await problem(async () => {
     const answer = await fetch("/v1/groups");
-    groups = answer.ok ? (await answer.clone().json()).groups.map((group) => group.name) : [];
+    groups = answer.ok ? (await answer.clone().json()).groups : [];
     return answer;
   });
+  return { groups, why };
+}
+
+// The groups of this node, each with its state if that is not as it should be.
+function choice(groups, chosen) {
+  const links = groups.map(({ name, state, why }) => {
+    const trouble = state === "ACTIVE" ? (why ? "warning" : "") : state.toLowerCase();
+    return h("a", { href: `#group=${encodeURIComponent(name)}`, "aria-current": name === chosen ? "page" : undefined }, name, trouble ? h("small", {}, ` ${trouble}`) : "");
+  });
+  const text = (elements) => elements.map((each) => each.textContent).join();
+  // Otherwise, a link would lose the focus.
+  if (text(links) !== text([...byId("groups").children])) {
+    byId("groups").replaceChildren(...links);
+  }
+}
+
+async function begin() {
+  theme();
+  const { groups, why } = await load();
   if (groups.length === 0) {
     byId("trouble").hidden = false;
     say(byId("trouble"), why || "This node is in no group. ‘consort status’ tells why; a file org.consort.group-NAME.cfg in etc/ configures one.");
@@ -143,8 +167,15 @@ async function begin() {
     return;
   }
   byId("trouble").hidden = true;
-  const chosen = groups.includes(asked().get("group")) ? asked().get("group") : groups[0];
-  byId("groups").replaceChildren(...groups.map((group) => h("a", { href: `#group=${encodeURIComponent(group)}`, "aria-current": group === chosen ? "page" : undefined }, group)));
+  const names = groups.map((group) => group.name);
+  const chosen = names.includes(asked().get("group")) ? asked().get("group") : names[0];
+  choice(groups, chosen);
+  setInterval(async () => {
+    const now = await load();
+    if (now.groups.length > 0) {
+      choice(now.groups, chosen);
+    }
+  }, GROUPS_MILLIS);
   new Page(chosen);
   addEventListener("hashchange", () => (asked().get("group") ?? chosen) !== chosen && location.reload());
 }

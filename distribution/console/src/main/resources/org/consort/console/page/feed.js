@@ -1,11 +1,12 @@
 // The event stream of a group: its state and load once a second, however busy the group is.
 
+import { clock } from "./words.js";
+
 const PATIENCE_MILLIS = 4000;
 const AGAIN_MILLIS = 2000;
 
 export class Feed {
   #source;
-  #timer;
   #heard = Date.now();
 
   // onPulse receives a sample each second. onTrouble receives a problem with its remedy, or "" when it is resolved.
@@ -14,7 +15,7 @@ export class Feed {
     this.onPulse = onPulse;
     this.onTrouble = onTrouble;
     this.#open();
-    this.#timer = setInterval(() => this.#look(), 1000);
+    setInterval(() => this.#look(), 1000);
   }
 
   #open() {
@@ -33,23 +34,18 @@ export class Feed {
     }
     // The browser gives up if the response is not a stream. In that case, the response has the reason.
     const why = await problem(() => fetch(`/v1/groups/${encodeURIComponent(this.group)}`));
+    this.#heard = Date.now();
     this.onTrouble(why || "The stream of this page was closed. Opening it again.");
-    setTimeout(() => this.#timer && this.#open(), AGAIN_MILLIS);
+    setTimeout(() => this.#open(), AGAIN_MILLIS);
   }
 
   #look() {
     if (Date.now() - this.#heard > PATIENCE_MILLIS) {
-      const seconds = Math.round((Date.now() - this.#heard) / 1000);
+      // The text stays the same, because screen readers announce each change.
       this.onTrouble(
-        `This node has not answered for ${seconds} s, so what you see is old. If its process ended, start it again or open the console of another member.`,
+        `This node has not answered since ${clock(this.#heard)}, so what you see is old. If its process ended, start it again or open the console of another member.`,
       );
     }
-  }
-
-  close() {
-    clearInterval(this.#timer);
-    this.#timer = undefined;
-    this.#source.close();
   }
 }
 

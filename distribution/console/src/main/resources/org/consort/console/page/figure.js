@@ -1,10 +1,12 @@
 // Draws the group: a ring as a circle, a quorum as a leader with its followers.
 
-import { h, s } from "./dom.js";
-import { bytes, count, reason } from "./words.js";
+import { h, s, say } from "./dom.js";
+import { bytes, condition, count, reason, shortNames } from "./words.js";
 
 const GHOST_MILLIS = 60_000;
 const NODE = 25;
+// In a larger group, members are dots with their names around the circle.
+const CROWD = 8;
 
 export class Figure {
   #nodes = new Map();
@@ -49,30 +51,34 @@ export class Figure {
 
   #draw(resized) {
     const group = this.#group;
-    const size = { ...this.#size(), rate: group.rate ?? 0 };
+    const crowd = group.members.length > CROWD;
+    // It has more room then, which changes the size of the drawing.
+    this.place.parentElement.classList.toggle("crowd", crowd);
+    const size = { ...this.#size(crowd, group.members.length), rate: group.rate ?? 0 };
     const leader = group.stack.protocol === "ring" ? undefined : group.members.find((member) => member.role === "leader");
     const places = arrange(group.members, leader, size);
-    this.svg.setAttribute("aria-label", `${group.members.map((member) => `${member.name}, ${member.role}`).join("; ")}`);
-    for (const member of group.members) {
-      this.#ghosts.delete(member.name);
-      this.#node(member.name).show(member, places.get(member.name), size);
-    }
-    this.#haunt(group.members);
-    const shape = [group.stack.protocol, leader?.name, size.width, size.y, ...group.members.map((m) => m.name + m.linkTo + m.linkFrom)].join();
+    this.svg.setAttribute("aria-label", group.members.map((member) => `${member.name}, ${condition(member)}`).join("; "));
+    this.#people(group.members, places, size);
+    const shape = [group.stack.protocol, leader?.name, size.width, size.radius, ...group.members.map((m) => m.name + m.linkTo + m.linkFrom)].join();
     if (shape !== this.#shape || resized) {
       this.#shape = shape;
       this.links.replaceChildren(...(leader ? spokes(group, leader, places) : arcs(group, places, size)));
-      this.tokens.replaceChildren(...(leader ? sparks(group, leader, places) : beads(group, size)));
+      this.tokens.replaceChildren(...(leader ? (crowd ? [] : sparks(group, leader, places)) : beads(group, size)));
     }
     this.tokens.dataset.busy = Math.min(3, Math.floor(Math.log10(1 + (group.rate ?? 0)) / 1.5));
   }
 
-  #size() {
+  #size(crowd, members) {
     const width = Math.max(280, this.place.clientWidth);
     const height = Math.max(250, this.place.clientHeight);
     this.svg.setAttribute("viewBox", `0 0 ${width} ${height}`);
     const narrow = width < 480;
-    return { width, narrow, x: width / 2, y: height / 2, radius: Math.min(width / 2 - (narrow ? 40 : 88), height / 2 - 52, 140) };
+    const middle = { width, narrow, crowd, x: width / 2, y: height / 2 };
+    if (!crowd) {
+      return { ...middle, node: NODE, radius: Math.min(width / 2 - (narrow ? 40 : 88), height / 2 - 52, 140) };
+    }
+    const radius = Math.min(width, height) / 2 - (narrow ? 66 : 120);
+    return { ...middle, node: Math.min(12, (2 * radius) / members), radius };
   }
 
   #node(name) {
@@ -84,65 +90,91 @@ export class Figure {
     return this.#nodes.get(name);
   }
 
-  // Members that have left are shown in the corner for a minute. The history keeps them for longer.
-  #haunt(members) {
-    let row = 0;
-    this.#ghosts.forEach((ghost, name) => this.#node(name));
+  // The last members that have left are shown in the corner for a minute, if there is room. The history keeps them for longer.
+  #people(members, places, size) {
+    const here = members.map((member) => member.name);
+    this.#ghosts = new Map([...this.#ghosts].filter(([name, ghost]) => !here.includes(name) && ghost.until > Date.now()));
+    const ghosts = size.crowd ? [] : [...this.#ghosts].slice(size.narrow ? -2 : -3);
+    const shown = [...here, ...ghosts.map(([name]) => name)];
+    const short = shortNames(shown, size.crowd ? 7 : 6);
+    members.forEach((member, i) => this.#node(member.name).show(member, short[i], places.get(member.name), size));
+    ghosts.forEach(([name, ghost], i) => this.#node(name).leave(ghost, short[members.length + i], i));
     for (const [name, node] of this.#nodes) {
-      const ghost = this.#ghosts.get(name);
-      if (members.some((member) => member.name === name)) {
-        continue;
-      }
-      if (!ghost || ghost.until < Date.now()) {
+      if (!shown.includes(name)) {
         node.element.remove();
         this.#nodes.delete(name);
-        this.#ghosts.delete(name);
-      } else {
-        node.leave(ghost, row++);
       }
     }
   }
 }
 
-// The names of nodes often differ at the end: node-11, node-12.
-const short = (name) => (name.length > 7 ? `${name.slice(0, 3)}…${name.slice(-3)}` : name);
+function write(element, attributes, text) {
+  Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, value));
+  element.textContent = text;
+}
 
 class Node {
   constructor(name) {
-    this.ring = s("circle", { class: "role", r: NODE + 5 });
+    this.ring = s("circle", { class: "role" });
+    this.body = s("circle", { class: "body" });
+    this.name = s("text", { dy: "0.35em" });
     this.role = s("text", { class: "about" });
     this.more = s("text", { class: "about" });
-    this.element = s("g", { class: "node" }, this.ring, s("circle", { class: "body", r: NODE }), s("text", { class: `name l${Math.min(3, Math.floor(name.length / 2))}`, dy: "0.35em" }, short(name)), this.role, this.more, s("title", {}, name));
+    this.title = s("title");
+    this.fullName = name;
+    this.element = s("g", {}, this.ring, this.body, this.name, this.role, this.more, this.title);
   }
 
-  show(member, place, { narrow, rate }) {
-    this.element.setAttribute("class", `node ${member.role}${member.suspected ? " suspected" : ""}${member.self ? " self" : ""}`);
-    this.element.style.transform = `translate(${place.x}px, ${place.y}px)`;
-    const words = member.suspected ? "suspected" : member.role === "member" ? (member.self ? "this node" : "") : member.role;
+  show(member, name, place, { narrow, rate }) {
+    const words = member.suspected || member.role !== "member" ? condition(member) : member.self ? "this node" : "";
     // A delay of less than half a second is normal, because frames are in flight.
     const late = member.behind > Math.max(100, rate / 2);
     const busy = late ? `${count(member.behind)} behind` : member.inFlightBytes > 0 ? `${bytes(member.inFlightBytes)} in flight` : "";
-    this.more.classList.toggle("late", late);
-    this.#label(words, narrow && !late ? "" : busy, place);
+    this.#place(`${member.role}${member.suspected ? " suspected" : ""}${late ? " late" : ""}`, at(place.x, place.y), place.node);
+    say(this.title, this.fullName);
+    if (place.outside) {
+      this.#outside(narrow ? name : [name, words, late ? busy : ""].filter(Boolean).join(", "), place);
+    } else {
+      this.#inside(name);
+      this.#label(words, narrow && !late ? "" : busy, place);
+    }
+  }
+
+  #place(kind, transform, radius) {
+    this.element.setAttribute("class", `node ${kind}`);
+    this.element.style.transform = transform;
+    this.body.setAttribute("r", radius);
+    this.ring.setAttribute("r", radius + Math.min(5, radius / 3));
+  }
+
+  #inside(name) {
+    write(this.name, { class: "name", x: 0, transform: "", "text-anchor": "middle" }, name);
+    this.name.style.fontSize = `${Math.min(16, 64 / name.length)}px`;
+  }
+
+  // Along the radius, readable from the left.
+  #outside(text, place) {
+    const { angle, node } = place;
+    const left = Math.cos(angle) < -0.001;
+    const turn = (angle * 180) / Math.PI + (left ? 180 : 0);
+    this.name.style.fontSize = "";
+    write(this.name, { class: "outside", x: (left ? -1 : 1) * (node + 7), transform: `rotate(${turn})`, "text-anchor": left ? "end" : "start" }, text);
+    this.#label("", "", place);
   }
 
   #label(first, second, { side, up }) {
     const x = side * (NODE + 13);
     const y = side ? (first && second ? -3 : 5) : up ? -(NODE + (second ? 27 : 13)) : NODE + 22;
     const anchor = side > 0 ? "start" : side < 0 ? "end" : "middle";
-    [this.role, this.more].forEach((line, row) => {
-      line.textContent = row ? second : first;
-      line.setAttribute("x", x);
-      line.setAttribute("y", y + (row && first ? 15 : 0));
-      line.setAttribute("text-anchor", anchor);
-    });
+    write(this.role, { x, y, "text-anchor": anchor }, first);
+    write(this.more, { x, y: y + (first ? 15 : 0), "text-anchor": anchor }, second);
   }
 
-  leave({ why }, row) {
-    this.element.setAttribute("class", "node gone");
-    this.element.style.transform = `translate(${22 + row * 50}px, 32px) scale(0.8)`;
+  leave({ why }, name, row) {
+    this.#place("gone", `translate(${22 + row * 50}px, 32px) scale(0.8)`, NODE);
+    this.#inside(name);
     this.#label({ died: "died", silent: "silent", ejected: "ejected" }[why] ?? "left", "", { side: 0, up: false });
-    this.element.querySelector("title").textContent = `${why === "left" ? "left in good order" : reason(why)}`;
+    say(this.title, `${this.fullName} left${why === "left" ? " in good order" : `: ${reason(why)}`}`);
   }
 }
 
@@ -152,14 +184,14 @@ function arrange(members, leader, size) {
   const places = new Map();
   const aside = around.length === 1 && leader ? size.radius / 2 : 0;
   if (leader) {
-    places.set(leader.name, { x: size.x - aside, y: size.y, side: 0, up: false });
+    places.set(leader.name, { x: size.x - aside, y: size.y, side: 0, up: false, node: NODE });
   }
   const first = around.length === 2 ? Math.PI : aside ? 0 : -Math.PI / 2;
   around.forEach((member, i) => {
     const angle = first + (2 * Math.PI * i) / around.length;
     const alone = members.length === 1 ? 0 : size.radius;
     const side = Math.abs(Math.cos(angle)) < 0.3 || !alone || size.narrow ? 0 : Math.sign(Math.cos(angle));
-    places.set(member.name, { x: size.x - aside + alone * Math.cos(angle), y: size.y + alone * Math.sin(angle), side, up: Math.sin(angle) < -0.1 && alone > 0, angle });
+    places.set(member.name, { x: size.x - aside + alone * Math.cos(angle), y: size.y + alone * Math.sin(angle), side, up: Math.sin(angle) < -0.1 && alone > 0, angle, node: size.node, outside: size.crowd });
   });
   return places;
 }
@@ -170,14 +202,14 @@ function arcs(group, places, size) {
   if (group.members.length < 2) {
     return [];
   }
-  const gap = (NODE + 9) / size.radius;
+  const gap = size.crowd ? 0 : (NODE + 9) / size.radius;
   const at = (angle) => `${size.x + size.radius * Math.cos(angle)} ${size.y + size.radius * Math.sin(angle)}`;
   return group.members.map((member, i) => {
     const next = group.members[(i + 1) % group.members.length];
     const from = places.get(member.name).angle + gap;
     const to = places.get(member.name).angle + (2 * Math.PI) / group.members.length - gap;
     const cut = (member.self && broken(next)) || (next.self && broken(member));
-    return s("path", { class: cut ? "link broken" : "link", "marker-end": "url(#arrow)", d: `M${at(from)}A${size.radius} ${size.radius} 0 0 1 ${at(to)}` });
+    return s("path", { class: cut ? "link broken" : "link", "marker-end": size.crowd ? undefined : "url(#arrow)", d: `M${at(from)}A${size.radius} ${size.radius} 0 0 1 ${at(to)}` });
   });
 }
 
@@ -186,14 +218,14 @@ function spokes(group, leader, places) {
     .filter((member) => member !== leader)
     .map((member) => {
       const [from, to] = between(places.get(leader.name), places.get(member.name));
-      return s("path", { class: broken(member) || broken(leader) ? "link broken" : "link", "marker-end": "url(#arrow)", d: `M${from.x} ${from.y}L${to.x} ${to.y}` });
+      return s("path", { class: broken(member) || broken(leader) ? "link broken" : "link", "marker-end": places.get(member.name).outside ? undefined : "url(#arrow)", d: `M${from.x} ${from.y}L${to.x} ${to.y}` });
     });
 }
 
 function between(a, b) {
   const far = Math.hypot(b.x - a.x, b.y - a.y);
-  const step = { x: ((b.x - a.x) / far) * (NODE + 9), y: ((b.y - a.y) / far) * (NODE + 9) };
-  return [{ x: a.x + step.x, y: a.y + step.y }, { x: b.x - step.x, y: b.y - step.y }];
+  const step = { x: (b.x - a.x) / far, y: (b.y - a.y) / far };
+  return [{ x: a.x + step.x * (a.node + 9), y: a.y + step.y * (a.node + 9) }, { x: b.x - step.x * (b.node + 9), y: b.y - step.y * (b.node + 9) }];
 }
 
 const at = (x, y) => `translate(${x}px, ${y}px)`;

@@ -1,9 +1,7 @@
 // The history of the group, and the messages delivered last.
 
 import { h, say } from "./dom.js";
-import { bytes, event as words, since } from "./words.js";
-
-const clock = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" });
+import { bytes, clock, event as words, list, since } from "./words.js";
 
 const kind = (event) => {
   if (event.type === "view") {
@@ -23,8 +21,8 @@ export class History {
   show(events) {
     for (const event of events.filter((each) => each.id > this.#shown)) {
       const [name, sign] = kind(event);
-      const ago = h("time", { datetime: new Date(event.time).toISOString(), title: since(event.time) }, clock.format(event.time));
-      const place = event.type === "view" ? `view ${event.number}: ${event.members.join(", ")}` : event.type === "stack" ? `epoch ${event.epoch}` : "";
+      const ago = h("time", { datetime: new Date(event.time).toISOString(), title: since(event.time) }, clock(event.time));
+      const place = event.type === "view" ? `view ${event.number}: ${list(event.members)}` : event.type === "stack" ? `epoch ${event.epoch}` : "";
       this.list.prepend(h("li", { class: name }, ago, h("span", { class: "sign", "aria-hidden": "true" }, sign), h("span", {}, `${words(event)}.`, h("small", {}, place))));
       this.#shown = event.id;
     }

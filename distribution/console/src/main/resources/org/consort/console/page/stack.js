@@ -10,6 +10,15 @@ const LAYERS = [
   ["security", "Security", "protects the links"],
 ];
 const PAUSES_MILLIS = 15_000;
+// The levels of security, from the weakest, and what a change to them from a stronger one gives away.
+const LEVELS = ["none", "authenticated", "encrypted"];
+const LOST = [
+  "Then everybody who can reach the port of a member can read and change all messages, and take part in the group.",
+  "Then everybody on the network can read all messages.",
+];
+
+// A level may be followed by the name of a secret: encrypted:k1.
+const level = (stack) => LEVELS.indexOf((stack.security || "none").split(":")[0]);
 
 export class Stack {
   #group;
@@ -50,9 +59,8 @@ export class Stack {
       this.#drawn = now;
       this.models.replaceChildren(h("span", { class: "title" }, "Models", h("small", {}, "say what a group means")), h("span", { class: "fixed" }, (group.models ?? []).join(", ") || "none"));
       this.layers.replaceChildren(...LAYERS.map((layer) => this.#layer(...layer)));
-      this.#choose();
     }
-    this.#remember();
+    this.#choose();
     this.#pauses();
   }
 
@@ -60,7 +68,7 @@ export class Stack {
     const pauses = this.#group.members.filter((member) => member.pauses > 0).map((member) => member.lastPauseMicros);
     const [least, most] = [micros(Math.min(...pauses)), micros(Math.max(...pauses))];
     const told = this.#last && pauses.length > 0 ? `Switched ${since(this.#last.time)} ago; deliveries paused for ${least === most ? most : `${least} to ${most}`}.` : "The group goes on while it switches.";
-    say(this.hint, this.button.disabled ? told : "");
+    say(this.hint, this.#group.state !== "ACTIVE" ? "Only an active group can switch." : this.button.disabled ? told : "");
   }
 
   #layer(name, title, about) {
@@ -77,25 +85,33 @@ export class Stack {
     return { ...chosen, settings: chosen.protocol === now.protocol ? now.settings : {} };
   }
 
+  #name(wanted) {
+    return words(wanted) + (level(wanted) === 0 && level(this.#group.stack) > 0 ? ", unprotected" : "");
+  }
+
   #choose() {
     const wanted = this.#wanted();
     const same = LAYERS.every(([name]) => wanted[name] === this.#group.stack[name]);
-    this.button.disabled = same;
-    say(this.button, same ? "Switch…" : `Switch to ${words(wanted)}…`);
+    this.button.disabled = same || this.#group.state !== "ACTIVE";
+    say(this.button, same ? "Switch…" : `Switch to ${this.#name(wanted)}…`);
     this.#remember();
   }
 
   #confirm() {
     const wanted = this.#wanted();
+    const now = this.#group.stack;
     const members = this.#group.members.length;
-    this.#fill(`Switch ${this.#group.name} to ${words(wanted)}?`, [
-      h("p", {}, `It runs on ${words(this.#group.stack)}. ${members === 1 ? "Its member" : `Each of its ${members} members`} checks first whether it can; if one can’t, nothing changes. Then all change at the same place of the log. Messages wait meanwhile, usually for some milliseconds, and none is lost.`),
-    ], [
-      h("button", { type: "button", onclick: () => this.dialog.close() }, "Cancel"),
-      h("button", { type: "button", class: "primary", id: "confirm", onclick: () => this.#switch(wanted) }, "Switch"),
+    const lost = level(wanted) < level(now) ? LOST[level(wanted)] : "";
+    const remove = `Remove the ${level(wanted) === 0 ? "protection" : "encryption"}`;
+    const title = lost ? `${remove} of ${this.#group.name}?` : `Switch ${this.#group.name} to ${this.#name(wanted)}?`;
+    const how = `It runs on ${words(now)}, and will run on ${this.#name(wanted)}. ${members === 1 ? "Its member" : `Each of its ${members} members`} checks first whether it can; if one can’t, nothing changes. Then all change at the same place of the log. Messages wait meanwhile, usually for some milliseconds, and none is lost.`;
+    const token = level(wanted) === level(now) ? "" : "If the browser asks for a password, enter any name and a token of this node, by default from data/http-tokens.";
+    this.#fill(title, [lost, how, token].filter(Boolean).map((text) => h("p", { class: text === lost ? "trouble" : undefined }, text)), [
+      h("button", { type: "button", id: "cancel", onclick: () => this.dialog.close() }, "Cancel"),
+      h("button", { type: "button", class: lost ? "primary danger" : "primary", id: "confirm", onclick: () => this.#switch(wanted) }, lost ? remove : "Switch"),
     ]);
     this.dialog.showModal();
-    byId("confirm").focus();
+    byId(lost ? "cancel" : "confirm").focus();
   }
 
   #fill(title, content, buttons) {
@@ -110,14 +126,18 @@ export class Stack {
     ], []);
     const before = new Map(group.members.map((member) => [member.name, member.pauses ?? 0]));
     let changed;
+    let answer;
     const why = await problem(async () => {
-      const answer = await fetch(`/v1/groups/${encodeURIComponent(group.name)}/stack`, { method: "PUT", headers: { "Content-Type": "application/json" }, body: JSON.stringify(wanted) });
+      answer = await fetch(`/v1/groups/${encodeURIComponent(group.name)}/stack`, { method: "PUT", headers: { "Content-Type": "application/json" }, body: JSON.stringify(wanted) });
       changed = answer.ok ? await answer.clone().json() : undefined;
       return answer;
     });
     const close = h("button", { type: "button", class: "primary", onclick: () => this.dialog.close() }, "Close");
     if (why) {
-      this.#fill("The group has not switched", [h("p", { class: "trouble", role: "alert" }, sentence(why))], [close]);
+      this.form.reset();
+      this.#choose();
+      // After a timeout, the group may still switch.
+      this.#fill(answer && answer.status !== 504 ? "The group has not switched" : "Whether the group switches is not known yet", [h("p", { class: "trouble", role: "alert" }, sentence(why))], [close]);
     } else {
       const rows = h("tbody", { id: "pauses" });
       this.#change = { before, rows, until: Date.now() + PAUSES_MILLIS };

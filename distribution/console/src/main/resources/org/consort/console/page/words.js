@@ -1,6 +1,11 @@
 // Texts that describe the state of the group.
 
+const LISTED = 8;
+const LEFT_LISTED = 3;
 const whole = new Intl.NumberFormat("en-GB", { maximumFractionDigits: 0 });
+const time = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" });
+
+export const clock = (millis) => time.format(millis);
 
 export const count = (number) => whole.format(number);
 
@@ -35,8 +40,27 @@ export function since(time, now = Date.now()) {
 
 export const sentence = (text) => text.slice(0, 1).toUpperCase() + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
 
-export const list = (names) =>
-  names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names[names.length - 1]}`;
+export function list(names) {
+  const shown = names.length > LISTED ? [...names.slice(0, LISTED - 1), `${names.length - LISTED + 1} more`] : names;
+  return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)}`;
+}
+
+// The part of each name that tells it from the others, if one is longer than the room: x2x4q of orders-7d9f8b6c5-x2x4q.
+export function shortNames(names, room) {
+  if (names.every((name) => name.length <= room)) {
+    return names;
+  }
+  const parts = names.map((name) => name.split(/([-._])/));
+  while (names.length > 1 && parts.every((each) => each.length > 2 && each.at(-1) === parts[0].at(-1))) {
+    parts.forEach((each) => each.splice(-2));
+  }
+  for (let taken = 1; ; taken += 2) {
+    const ends = parts.map((each) => each.slice(-taken).join(""));
+    if (new Set(ends).size === names.length || parts.every((each) => each.length <= taken)) {
+      return ends.map((end) => (end.length > room ? `${end.slice(0, 2)}…${end.slice(-3)}` : end));
+    }
+  }
+}
 
 const REASONS = {
   died: "its process died",
@@ -58,25 +82,44 @@ export function headline(group) {
   if (group.state === "LEFT") {
     return `${group.self} has left the group`;
   }
+  if (group.state === "BLOCKED") {
+    return `Blocked at ${group.self}, so messages wait`;
+  }
   const leader = group.members.find((member) => member.role === "leader");
   const how = group.stack.protocol === "ring" ? "in a ring" : `in a ${group.stack.protocol}${leader ? ` led by ${leader.name}` : ", without a leader"}`;
   const over = `over ${group.stack.transport}${group.stack.security === "none" ? "" : `, ${group.stack.security}`}`;
   return members === 1 ? `${group.self} is alone, ${over}` : `${plural(members, "member")} ${how}, ${over}`;
 }
 
-// The second line: the last important event, or that there is none.
+const isLinked = (member) => member.linkTo && member.linkFrom;
+
+// What a member is in the group, in a word.
+export const condition = (member) => (member.suspected ? "suspected" : member.role);
+
+// "bad" if the group does not go on at this node, "doubt" if something needs a look, and "" if all is well.
+export function alarm(group) {
+  if (group.state === "BLOCKED" || group.state === "LEFT") {
+    return "bad";
+  }
+  return group.state !== "ACTIVE" || group.why || group.members.some((member) => member.suspected || !isLinked(member)) ? "doubt" : "";
+}
+
+// The second line: why the group does not go on or needs a look, else the last important event, or that there is none.
 export function story(group, events, now) {
+  if (group.why || group.state !== "ACTIVE") {
+    return group.why && sentence(group.why);
+  }
   const suspects = group.members.filter((member) => member.suspected).map((member) => member.name);
   if (suspects.length > 0) {
     return `${list(suspects)} ${suspects.length === 1 ? "is" : "are"} suspected: nothing was heard for too long. The others will go on without, or hear of it again.`;
   }
+  const away = group.members.filter((member) => !isLinked(member)).map((member) => member.name);
+  if (away.length > 0) {
+    return `There is no link to ${list(away)} at the moment.`;
+  }
   const last = events.findLast((event) => now - event.time < 90_000 && event.id > 1 && tells(event));
   if (last) {
     return `${event(last, ` ${since(last.time, now)} ago`)}.`;
-  }
-  const away = group.members.filter((member) => !member.linkTo || !member.linkFrom).map((member) => member.name);
-  if (away.length > 0) {
-    return `There is no link to ${list(away)} at the moment.`;
   }
   return group.members.length === 1
     ? "A second member would keep the group alive if this one were lost."
@@ -97,9 +140,11 @@ const STATES = {
 export function event(of, when = "") {
   switch (of.type) {
     case "view": {
-      const left = Object.entries(of.left).map(([name, why]) => (why === "left" ? `${name} left in good order${when}` : `${name} left${when}: ${reason(why)}`));
+      const gone = Object.entries(of.left);
+      const left = gone.slice(0, LEFT_LISTED).map(([name, why]) => (why === "left" ? `${name} left in good order${when}` : `${name} left${when}: ${reason(why)}`));
       const joined = of.joined.length > 0 ? [`${list(of.joined)} joined${when}`] : [];
-      return [...left, ...joined].join("; ") || `This node found ${list(of.members)}`;
+      const more = gone.length > LEFT_LISTED ? [`${gone.length - LEFT_LISTED} more left`] : [];
+      return [...left, ...more, ...joined].join("; ") || `This node found ${list(of.members)}`;
     }
     case "stack":
       return `The group switched to ${stack(of.stack)}${when}`;

@@ -18,15 +18,17 @@ import java.util.Optional;
 public final class ApiClient {
 
     private static final int MOST_PORT = 65_535;
-    private static final int CONNECT_MILLIS = 5_000;
+    static final int CONNECT_MILLIS = 5_000;
     /** A node answers within 30 s unless its {@code timeout.ms} is longer. */
-    private static final int ANSWER_MILLIS = 60_000;
+    static final int ANSWER_MILLIS = 60_000;
 
     private static final String DEFAULT_PORT = ":7880";
     private static final int FIRST_FAILURE = 300;
 
     private final String root;
     private final Optional<String> token;
+    /** The file that the token is from, if only its owner may get the token. */
+    private final Optional<Path> localTokens;
 
     /**
      * The response of a node.
@@ -48,10 +50,20 @@ public final class ApiClient {
 
     /** A client with a token. An address is {@code HOST}, {@code HOST:PORT}, or the URL of a proxy, {@code https://…}. */
     public ApiClient(String address, Optional<String> token) {
+        this(address, token, Optional.empty());
+    }
+
+    private ApiClient(String address, Optional<String> token, Optional<Path> localTokens) {
         boolean whole = address.contains("://");
         boolean hasPort = address.matches(".*:\\d+") && !address.matches("[^\\[]*:[^\\]]*:.*");
         this.root = whole ? address.replaceAll("/+$", "") : "http://" + address + (hasPort ? "" : DEFAULT_PORT);
         this.token = token;
+        this.localTokens = localTokens;
+    }
+
+    /** A client for a node of this machine. It sends the token only to processes of root and of the file's owner. */
+    static ApiClient local(String address, Path tokens) throws IOException {
+        return new ApiClient(address, token(tokens), Optional.of(tokens));
     }
 
     /**
@@ -64,7 +76,8 @@ public final class ApiClient {
             throw new IOException(
                     "the token is in " + file + ", which you can't read: ask its owner, or say --token FILE");
         }
-        Optional<String> first = Files.readAllLines(file).stream()
+        Optional<String> first = TextFile.read(file)
+                .lines()
                 .map(String::trim)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .map(line -> line.substring(line.indexOf('=') + 1).trim())
@@ -89,6 +102,10 @@ public final class ApiClient {
         URI address = URI.create(root + path);
         if (address.getPort() > MOST_PORT) {
             throw new IOException("there is no port " + address.getPort());
+        }
+        if (localTokens.isPresent()) {
+            return new LocalRequest(method, address, token.orElseThrow())
+                    .send(body.orElse(new byte[0]), localTokens.get());
         }
         URLConnection opened = address.toURL().openConnection();
         if (!(opened instanceof HttpURLConnection connection)) {

@@ -1,7 +1,6 @@
 package org.consort.launcher.client;
 
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,15 +28,12 @@ public record EtcFolder(Path home) {
         return Files.isDirectory(folder());
     }
 
-    /** Returns the settings of a configuration; empty if its file does not exist or can't be read. */
+    /** Returns the settings of a configuration; empty if its file does not exist. */
     public Map<String, String> read(String pid) throws IOException {
         Map<String, String> all = new TreeMap<>();
         Path file = file(pid);
         if (Files.exists(file)) {
-            Properties properties = new Properties();
-            try (Reader reader = Files.newBufferedReader(file)) {
-                properties.load(reader);
-            }
+            Properties properties = TextFile.properties(file);
             properties.stringPropertyNames().forEach(key -> all.put(key, resolved(properties.getProperty(key, ""))));
         }
         return all;
@@ -67,7 +63,8 @@ public record EtcFolder(Path home) {
     /** Sets keys in a file, and keeps its other lines, including comments. */
     public void set(String pid, Map<String, String> values) throws IOException {
         Path file = file(pid);
-        List<String> lines = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
+        List<String> lines =
+                new ArrayList<>(Files.exists(file) ? TextFile.read(file).lines().toList() : List.of());
         values.forEach((key, value) -> {
             Pattern own = Pattern.compile("^#? *" + Pattern.quote(key) + " *=.*");
             int at = 0;
@@ -92,13 +89,16 @@ public record EtcFolder(Path home) {
         if (host.equals("0.0.0.0") || host.equals("::")) {
             host = "127.0.0.1";
         }
-        String address = (host.contains(":") ? "[" + host + "]" : host) + ":" + http.getOrDefault("port", "7880");
+        String port = http.getOrDefault("port", "7880");
+        String address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
         String credentials = http.getOrDefault("credentials", "");
         // Operations that run programs require a token even where the others do not. A user who can't read the node's
         // token file can still use the others.
         Path tokens = home.resolve(credentials.isEmpty() ? "data/http-tokens" : credentials);
-        boolean hasNone = credentials.isEmpty() && !Files.isReadable(tokens);
-        return Optional.of(hasNone ? new ApiClient(address) : new ApiClient(address, ApiClient.token(tokens)));
+        if (credentials.isEmpty() && !Files.isReadable(tokens)) {
+            return Optional.of(new ApiClient(address));
+        }
+        return Optional.of(ApiClient.local(address, tokens));
     }
 
     private Path file(String pid) {

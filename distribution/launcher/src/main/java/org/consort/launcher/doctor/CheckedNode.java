@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.consort.launcher.client.EtcFolder;
 
 /**
@@ -23,6 +24,8 @@ record CheckedNode(
         Path home, String name, boolean runs, List<Group> groups, Map<String, Port> transports, Optional<Port> http) {
 
     private static final String HTTP = "org.consort.http";
+    private static final List<String> SECURITY_FILES =
+            List.of("security.secrets", "security.keystore", "security.truststore", "security.password");
 
     /**
      * A group of its configuration.
@@ -89,9 +92,15 @@ record CheckedNode(
         EtcFolder etc = new EtcFolder(home);
         List<Group> groups = new ArrayList<>();
         for (String file : etc.startingWith("org.consort.group-")) {
-            groups.add(new Group(file, etc.read(file)));
+            Map<String, String> settings = new TreeMap<>(etc.read(file));
+            // The container works in its home.
+            SECURITY_FILES.forEach(key -> settings.computeIfPresent(
+                    key,
+                    (name, value) ->
+                            value.isEmpty() ? value : home.resolve(value).toString()));
+            groups.add(new Group(file, settings));
         }
-        Map<String, Port> transports = new java.util.TreeMap<>();
+        Map<String, Port> transports = new TreeMap<>();
         for (String file : etc.startingWith("org.consort.transport.")) {
             Map<String, String> settings = etc.read(file);
             String type = file.substring("org.consort.transport.".length()).replaceFirst("-.*", "");

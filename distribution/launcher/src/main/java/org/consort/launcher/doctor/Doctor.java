@@ -3,6 +3,7 @@ package org.consort.launcher.doctor;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -56,6 +57,10 @@ public final class Doctor {
             if (!new EtcFolder(home).isThere()) {
                 throw new IllegalArgumentException("no container's home in " + home + ": name one by --home DIR");
             }
+            if (Files.exists(home.resolve("run")) && !Files.isExecutable(home.resolve("run"))) {
+                throw new IllegalArgumentException(
+                        home + " belongs to somebody else: only its owner can examine the container");
+            }
             return examine(home);
         } catch (IllegalArgumentException | IOException e) {
             System.err.println("consort doctor: " + e.getMessage());
@@ -64,6 +69,11 @@ public final class Doctor {
     }
 
     private static int examine(Path home) throws IOException, InterruptedException {
+        List<Finding> unreadable = FileChecks.unreadable(home);
+        if (!unreadable.isEmpty()) {
+            unreadable.forEach(Doctor::print);
+            return ILL;
+        }
         Optional<ProcessHandle> process = ContainerProcess.in(home);
         CheckedNode node = CheckedNode.of(home, process);
         System.out.println("node '" + node.name() + "' in " + home
@@ -77,15 +87,17 @@ public final class Doctor {
         found.addAll(findings(node, outcomes));
         outcomes.forEach(each -> System.out.println("  " + each));
         System.out.println();
-        for (Finding finding : found) {
-            System.out.println("wrong: " + finding.what());
-            System.out.println("   do: " + finding.remedy());
-        }
+        found.forEach(Doctor::print);
         if (found.isEmpty()) {
             System.out.println(
                     node.runs() ? "it is well" : "nothing keeps it from starting: consort start --home " + home);
         }
         return found.isEmpty() ? OK : ILL;
+    }
+
+    private static void print(Finding finding) {
+        System.out.println("wrong: " + finding.what());
+        System.out.println("   do: " + finding.remedy());
     }
 
     /** Finds problems in the files of a node and at its seeds. Adds what else was found at the seeds to the list of outcomes. */

@@ -1,14 +1,26 @@
 package org.consort.launcher.doctor;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import javax.xml.XMLConstants;
+import javax.xml.parsers.DocumentBuilder;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.consort.GroupSettings;
+import org.consort.host.JvmNodeFactory;
+import org.consort.host.osgi.GroupConfiguration;
 import org.consort.launcher.client.EtcFolder;
+import org.consort.launcher.client.TextFile;
+import org.xml.sax.SAXException;
 
 /** The checks that need only the files of a home. */
 final class FileChecks {
@@ -32,6 +44,7 @@ final class FileChecks {
     static List<Finding> read(CheckedNode node) throws IOException {
         FileChecks files = new FileChecks(node);
         files.space();
+        files.syntax();
         files.names();
         files.secrets();
         files.loopback();
@@ -39,12 +52,77 @@ final class FileChecks {
         return files.found;
     }
 
-    private void space() {
-        long free = node.home().toFile().getUsableSpace();
-        if (free < LEAST_SPACE_BYTES && node.home().toFile().getTotalSpace() > 0) {
-            found.add(new Finding(
-                    "the disk of " + node.home() + " is full: " + (free >> 10) + " KiB are free",
-                    "free some space, or move the home to another disk"));
+    private void space() throws IOException {
+        Set<FileStore> disks = new HashSet<>();
+        for (String name : List.of("", "data", "log", "cache")) {
+            Path folder = node.home().resolve(name);
+            long free = folder.toFile().getUsableSpace();
+            if (free < LEAST_SPACE_BYTES
+                    && folder.toFile().getTotalSpace() > 0
+                    && disks.add(Files.getFileStore(folder))) {
+                found.add(new Finding(
+                        "the disk of " + folder + " is full: " + (free >> 10) + " KiB are free",
+                        "free some space, or move the folder to another disk"));
+            }
+        }
+    }
+
+    /** Finds the configuration files that can't be read. The other checks need them. */
+    static List<Finding> unreadable(Path home) throws IOException {
+        return new EtcFolder(home)
+                .startingWith("org.consort.").stream()
+                        .flatMap(pid -> syntax(home.resolve("etc/" + pid + ".cfg")).stream())
+                        .toList();
+    }
+
+    /** Checks the settings of a group as a container does. */
+    static Optional<Finding> settings(Path home, CheckedNode.Group group) {
+        String[] deployed = home.resolve("deploy").toFile().list((folder, name) -> name.endsWith(".jar"));
+        try {
+            // Only a container knows the values of its properties, and the modules in deploy/.
+            if (!group.name().contains("${")) {
+                GroupSettings settings = GroupConfiguration.read(Map.copyOf(group.settings()));
+                if ((deployed == null || deployed.length == 0)
+                        && !group.settings().toString().contains("${")) {
+                    JvmNodeFactory.check(settings);
+                }
+            }
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of(new Finding(String.valueOf(e.getMessage()), "correct etc/" + group.file() + ".cfg"));
+        }
+    }
+
+    private static Optional<Finding> syntax(Path file) {
+        try {
+            TextFile.properties(file);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(
+                    new Finding(String.valueOf(e.getMessage()), "correct the file, then run the doctor again"));
+        }
+    }
+
+    /** Checks the files that the launcher reads: with errors in them, the container does not start, or logs nothing. */
+    private void syntax() throws IOException {
+        Path etc = node.home().resolve("etc");
+        Path container = etc.resolve("container.properties");
+        if (Files.exists(container)) {
+            syntax(container).ifPresent(found::add);
+        }
+        Path logging = etc.resolve("logback.xml");
+        if (Files.isReadable(logging)) {
+            try {
+                DocumentBuilderFactory factory = DocumentBuilderFactory.newInstance();
+                factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
+                DocumentBuilder builder = factory.newDocumentBuilder();
+                builder.setErrorHandler(null);
+                builder.parse(logging.toFile());
+            } catch (SAXException | ParserConfigurationException e) {
+                found.add(new Finding(
+                        "etc/logback.xml can't be read, so the container logs nothing: " + e.getMessage(),
+                        "correct it, or take that of the distribution"));
+            }
         }
     }
 
@@ -73,9 +151,6 @@ final class FileChecks {
 
     /** Checks the files that only their owner may read. A container refuses them if others can. */
     private void secrets() throws IOException {
-        for (CheckedNode.Group group : node.groups()) {
-            secret(group.file(), group.settings(), "security.secrets");
-        }
         for (CheckedNode.Port port : node.transports().values()) {
             secret(port.file(), port.settings(), "tls.password");
             secret(port.file(), port.settings(), "tls.keystore");

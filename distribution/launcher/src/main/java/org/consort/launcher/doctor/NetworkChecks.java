@@ -16,6 +16,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import org.consort.MemberId;
+import org.consort.launcher.client.TextFile;
 import org.consort.spi.transport.ChannelHandler.Refusal;
 import org.consort.spi.transport.TransportFactory;
 
@@ -51,7 +52,10 @@ final class NetworkChecks {
         }
         for (CheckedNode.Group group : node.groups()) {
             CheckedNode.Port port = node.transports().get(group.transport());
-            if (port != null) {
+            // A running container reports invalid settings itself.
+            Optional<Finding> invalid = node.runs() ? Optional.empty() : FileChecks.settings(node.home(), group);
+            invalid.ifPresent(found::add);
+            if (port != null && invalid.isEmpty()) {
                 probe(group, port);
             }
         }
@@ -113,12 +117,19 @@ final class NetworkChecks {
         MemberId self = new MemberId(node.name(), System.currentTimeMillis() << RANDOM_BITS);
         Map<String, SeedProbe.Reply> replies;
         try {
-            replies = new TreeMap<>(SeedProbe.send(factory.get(), port, SeedProbe.request(group.name(), self), others));
+            replies = new TreeMap<>(SeedProbe.send(factory.get(), port, SeedProbe.request(group, self), others));
         } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
-            found.add(new Finding(String.valueOf(e.getMessage()), "correct etc/" + port.file() + ".cfg"));
+            found.add(new Finding(
+                    String.valueOf(e.getMessage()),
+                    "correct etc/" + port.file() + ".cfg or etc/" + group.file() + ".cfg"));
             return;
         }
         replies.forEach((address, reply) -> judge(group, address, reply));
+        compareSeeds(group, port, seeds, replies);
+    }
+
+    private void compareSeeds(
+            CheckedNode.Group group, CheckedNode.Port port, Set<String> seeds, Map<String, SeedProbe.Reply> replies) {
         boolean alone =
                 replies.values().stream().allMatch(reply -> reply.refusal().equals(Optional.of(Refusal.NOBODY)));
         boolean first = seeds.isEmpty() || seeds.iterator().next().equals(port.address());
@@ -143,7 +154,8 @@ final class NetworkChecks {
             if (seed.startsWith("file:")) {
                 Path file = Path.of(seed.substring("file:".length()));
                 if (Files.isReadable(file)) {
-                    Files.readAllLines(file).stream()
+                    TextFile.read(file)
+                            .lines()
                             .map(line -> line.replaceFirst("#.*", "").trim())
                             .filter(line -> !line.isEmpty())
                             .forEach(all::add);
@@ -180,9 +192,10 @@ final class NetworkChecks {
                     found.add(new Finding(
                             "in 'seeds', " + reply.why(), "correct 'seeds' in etc/" + group.file() + ".cfg"));
                 case INCOMPATIBLE ->
-                    found.add(new Finding(
-                            "the node at " + address + " does not understand this one: " + reply.why(),
-                            "bring both to the same version, and have TLS at all or none"));
+                    found.add(
+                            new Finding(
+                                    "the node at " + address + " does not understand this one: " + reply.why(),
+                                    "name the port of a node's transport in 'seeds', not that of HTTP; bring both to the same version, and have TLS at all or none"));
                 case DENIED -> denied(group, address);
                 case SELF, OTHER_MEMBER -> outcomes.add(there + reply.why());
             }
@@ -190,15 +203,13 @@ final class NetworkChecks {
     }
 
     private void denied(CheckedNode.Group group, String address) {
-        if (group.isProtected()) {
-            outcomes.add("at " + address + " is a protected member of group '" + group.name()
-                    + "'; whether it takes this node's secret shows when this node runs");
-        } else {
-            found.add(new Finding(
-                    "the node at " + address + " does not let this one in: it protects group '" + group.name()
-                            + "', or wants a certificate, and this node has no 'security'",
-                    "have the same 'security' and secrets in etc/" + group.file()
-                            + ".cfg as the other members: docs/security-levels.md"));
-        }
+        found.add(new Finding(
+                "the node at " + address + " does not let this one in: "
+                        + (group.isProtected()
+                                ? "it has another secret or security level for group '" + group.name() + "'"
+                                : "it protects group '" + group.name()
+                                        + "', or wants a certificate, and this node has no 'security'"),
+                "have the same 'security' and secrets in etc/" + group.file()
+                        + ".cfg as the other members: docs/security-levels.md"));
     }
 }

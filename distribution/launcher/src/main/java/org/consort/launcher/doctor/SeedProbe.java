@@ -7,7 +7,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.consort.MemberId;
+import org.consort.host.security.GroupSecurity;
+import org.consort.host.security.SecuritySettings;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -53,8 +56,7 @@ final class SeedProbe implements ChannelHandler {
      * @throws IllegalArgumentException if the transport refuses its settings
      * @throws java.io.UncheckedIOException if the transport can't open; the message says why
      */
-    static Map<String, Reply> send(
-            TransportFactory factory, CheckedNode.Port port, ChannelRequest request, Set<String> to)
+    static Map<String, Reply> send(TransportFactory factory, CheckedNode.Port port, Protected request, Set<String> to)
             throws InterruptedException {
         Map<String, String> settings = new TreeMap<>(port.settings());
         settings.remove("name");
@@ -64,15 +66,31 @@ final class SeedProbe implements ChannelHandler {
         settings.putIfAbsent("handshake.ms", "10000");
         SeedProbe probe = new SeedProbe(to);
         try (Transport transport = factory.open(new Settings("transport " + port.type(), settings))) {
-            Channel channel = transport.open(request, probe);
+            Channel channel = request.protection().apply(transport).open(request.channel(), probe);
             probe.missing.await(LONGEST_SECONDS, TimeUnit.SECONDS);
             channel.thread().execute(channel::close);
         }
         return Map.copyOf(probe.replies);
     }
 
-    static ChannelRequest request(String group, MemberId self) {
-        return new ChannelRequest(group, self, FRAME_BYTES, PROBE_NANOS);
+    /**
+     * What to open.
+     *
+     * @param protection puts the group's security level over a transport
+     */
+    record Protected(ChannelRequest channel, UnaryOperator<Transport> protection) {}
+
+    /**
+     * Greets as a member of a group does.
+     *
+     * @throws IllegalArgumentException if the group's security settings are invalid
+     */
+    static Protected request(CheckedNode.Group group, MemberId self) {
+        Settings settings = new Settings("group " + group.name(), group.settings());
+        GroupSecurity security = GroupSecurity.read(group.name(), self.name(), SecuritySettings.of(settings), () -> {});
+        return new Protected(
+                new ChannelRequest(group.name(), self, FRAME_BYTES, PROBE_NANOS),
+                open -> security.over(open, security.configured(group.transport())));
     }
 
     private void reply(String address, Reply reply) {

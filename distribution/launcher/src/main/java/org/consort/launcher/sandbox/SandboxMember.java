@@ -43,7 +43,11 @@ record SandboxMember(String name, Path home) {
         Path etc = Files.createDirectories(home.resolve("etc"));
         try (Stream<Path> files = Files.list(base.resolve("etc"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Files.copy(file, etc.resolve(file.getFileName().toString()));
+                // The copy has the permissions of the distribution, which may be read-only.
+                Path copy = Files.copy(file, etc.resolve(file.getFileName().toString()));
+                if (!copy.toFile().setWritable(true)) {
+                    throw new IOException("cannot make " + copy + " writable: choose another --folder");
+                }
             }
         }
         etc().set("org.consort.node", Map.of("name", name));

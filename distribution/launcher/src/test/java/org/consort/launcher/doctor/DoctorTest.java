@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import org.consort.MemberId;
 import org.consort.spi.Settings;
-import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
 import org.consort.testkit.transport.Await;
@@ -49,12 +49,17 @@ class DoctorTest {
 
     /** Starts a member of a group, and returns its address. */
     private String member(String name, long startedMillis, String group) {
+        return member(name, startedMillis, Map.of("name", group));
+    }
+
+    private String member(String name, long startedMillis, Map<String, String> group) {
         TransportFactory tcp =
                 ServiceLoader.load(TransportFactory.class).findFirst().orElseThrow();
         Transport transport = tcp.open(new Settings("transport tcp", Map.of("port", "0")));
         open.add(transport);
-        ChannelRequest request = SeedProbe.request(group, new MemberId(name, startedMillis << 16));
-        transport.open(request, new RecordingHandler(Await.real(20_000)));
+        SeedProbe.Protected request =
+                SeedProbe.request(new CheckedNode.Group("", group), new MemberId(name, startedMillis << 16));
+        request.protection().apply(transport).open(request.channel(), new RecordingHandler(Await.real(20_000)));
         return transport.address();
     }
 
@@ -108,6 +113,33 @@ class DoctorTest {
         node(freeAddress(), member("d", System.currentTimeMillis(), "main"));
 
         assertFinds("another node with the name 'd'", "org.consort.node.cfg");
+    }
+
+    @Test
+    void a_member_of_a_protected_group_is_greeted_with_the_secret() throws Exception {
+        Path secrets = Files.writeString(home.resolve("secrets"), "k1 = 0123456789abcdef0123456789abcdef\n");
+        Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-------"));
+        Map<String, String> group = Map.of("name", "main", "security", "encrypted", "security.secrets", "" + secrets);
+        String d = member("d", System.currentTimeMillis(), group);
+        node(freeAddress(), d);
+        String[] lines = group.entrySet().stream().map(Object::toString).toArray(String[]::new);
+        write("org.consort.group-main", lines);
+        Files.writeString(home.resolve("etc/org.consort.group-main.cfg"), "seeds = " + d, StandardOpenOption.APPEND);
+
+        assertFinds("another node with the name 'd'", "org.consort.node.cfg");
+
+        Files.writeString(secrets, "k1 = another-secret-0123456789abcdef0123\n");
+        assertFinds("does not let this one in", "another secret");
+    }
+
+    @Test
+    void files_that_the_launcher_cannot_read() throws Exception {
+        node(freeAddress(), member("a", System.currentTimeMillis(), "main"));
+        Path properties = Files.writeString(home.resolve("etc/container.properties"), "x = C:\\users\n");
+        assertFinds("container.properties can't be read");
+        Files.delete(properties);
+        Files.writeString(home.resolve("etc/logback.xml"), "<configuration><appender></configuration>");
+        assertFinds("logback.xml can't be read", "logs nothing");
     }
 
     @Test
@@ -207,7 +239,7 @@ class DoctorTest {
 
     @Test
     void a_group_that_is_protected_where_this_node_is_not() throws Exception {
-        String a = member("a", System.currentTimeMillis(), "main" + ChannelRequest.LEVEL_MARK + "encrypted");
+        String a = member("a", System.currentTimeMillis(), "main+encrypted");
         node(freeAddress(), a);
 
         assertFinds("does not let this one in", "same 'security'");
@@ -218,14 +250,14 @@ class DoctorTest {
         node(freeAddress(), member("a", System.currentTimeMillis(), "main+encrypted"));
         Path group = home.resolve("etc/org.consort.group-main.cfg");
         Files.writeString(group, Files.readString(group) + "security = encrypted\nsecurity.secrets = secrets\n");
-        assertFinds("'security.secrets'", "which is not there");
+        assertFinds(home.resolve("secrets").toString(), "etc/org.consort.group-main.cfg");
 
         Path secrets = Files.writeString(home.resolve("secrets"), "k1 = 0123456789012345678901234567890123456789\n");
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-r--r--"));
-        assertFinds("which others can read", "chmod 600");
+        assertFinds("can be read or changed by others", "chmod 600");
 
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-------"));
-        assertEquals("", findings());
+        assertFinds("does not let this one in", "another secret");
     }
 
     @Test
@@ -253,6 +285,32 @@ class DoctorTest {
             assertEquals(1, found.size(), found::toString);
             assertTrue(found.get(0).what().contains("behind this machine's"), found::toString);
         }
+    }
+
+    @Test
+    void typing_errors_in_the_group_of_a_stopped_node() throws Exception {
+        node(freeAddress());
+        write("org.consort.group-main", "name = main", "seds = x");
+        assertFinds("unknown setting 'seds'; nearest known: 'seeds'");
+        write("org.consort.group-main", "name = main", "ring.resilence = 1");
+        assertFinds("nearest known: 'resilience'");
+        write("org.consort.group-main", "name = main", "protocol = rign");
+        assertFinds("no protocol 'rign'", "org.consort.group-main.cfg");
+
+        Files.createFile(Files.createDirectory(home.resolve("deploy")).resolve("rign.jar"));
+        assertEquals("", findings());
+    }
+
+    @Test
+    void a_byte_order_mark_and_a_comment_in_latin_1_are_fine_but_such_a_value_is_not() throws Exception {
+        node(freeAddress());
+        write("org.consort.node", "\ufeffname = d");
+        Path group = home.resolve("etc/org.consort.group-main.cfg");
+        Files.writeString(group, "# Köln\nname = main\n", StandardCharsets.ISO_8859_1);
+        assertEquals("", findings());
+
+        Files.writeString(group, "name = Köln\n", StandardCharsets.ISO_8859_1);
+        assertTrue(FileChecks.unreadable(home).toString().contains("save it as UTF-8"));
     }
 
     @Test

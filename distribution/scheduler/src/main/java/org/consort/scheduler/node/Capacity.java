@@ -6,9 +6,10 @@ import org.consort.spi.Settings;
  * How many jobs a member runs and remembers.
  *
  * @param slots how many jobs run here at once; 0 for none
+ * @param unprotected whether jobs run here although everybody could join the group
  * @param history how many finished jobs the group remembers
  */
-record Capacity(int slots, int history) {
+record Capacity(int slots, boolean unprotected, int history) {
 
     private static final int HISTORY = 1000;
     private static final int HISTORY_MOST = 2000;
@@ -22,6 +23,7 @@ record Capacity(int slots, int history) {
     static Capacity of(Settings settings) {
         return new Capacity(
                 (int) settings.number("slots", Runtime.getRuntime().availableProcessors(), 0, SLOTS_MOST),
+                settings.flag("unprotected", false),
                 (int) settings.number("history", HISTORY, 1, HISTORY_MOST));
     }
 }

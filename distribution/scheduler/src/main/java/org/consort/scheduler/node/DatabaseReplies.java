@@ -23,7 +23,11 @@ final class DatabaseReplies {
         } else if (reply instanceof Reply.Rejected<T> no) {
             throw new SchedulerException(Reason.UNAVAILABLE, "the group can't be asked now: " + no.detail());
         }
-        Reason reason = reply.refusal().filter(Refusal.QUOTA::equals).isPresent() ? Reason.FULL : Reason.UNAVAILABLE;
-        throw new SchedulerException(reason, "the group's database refused it, try again: " + reply);
+        if (reply instanceof Reply.Refused<T> no
+                && reply.refusal().filter(Refusal.QUOTA::equals).isPresent()) {
+            throw new SchedulerException(
+                    Reason.FULL, "jobs are kept in the group's database, which is full: " + no.detail());
+        }
+        throw new SchedulerException(Reason.UNAVAILABLE, "the group's database refused it, try again: " + reply);
     }
 }

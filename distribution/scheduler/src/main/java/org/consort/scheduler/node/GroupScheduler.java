@@ -30,7 +30,7 @@ final class GroupScheduler implements AutoCloseable {
         tree.kill();
         reaper = tree.startReaper();
         runner = new JobRunner(group, table, tree, capacity);
-        api = new SchedulerApi(table, runner);
+        api = new SchedulerApi(table, runner, group);
         registrations = List.of(table.watch(runner), group.listen(runner));
     }
 

@@ -44,6 +44,10 @@ final class JobBoard {
         return Optional.ofNullable(all.get(id));
     }
 
+    Collection<VersionedJob> all() {
+        return all.values();
+    }
+
     Collection<VersionedJob> in(Job.State state) {
         return byState.computeIfAbsent(state, none -> new TreeMap<>()).values();
     }

@@ -90,6 +90,10 @@ final class JobLifecycle {
         return with(job, RUNNING, attempt(last, last.token(), true), "is being cancelled");
     }
 
+    static Job lost(Job job, String because, Instant now) {
+        return finished(job, LOST, ExitStatus.because(because), now);
+    }
+
     static Job skipped(Job job, String because, Instant now) {
         return finished(job, SKIPPED, ExitStatus.because(because), now);
     }

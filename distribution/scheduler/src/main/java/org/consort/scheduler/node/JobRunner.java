@@ -20,6 +20,7 @@ import org.consort.GroupListener;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Reply;
+import org.consort.Stack;
 import org.consort.View;
 import org.consort.database.Committed;
 import org.consort.database.Event;
@@ -52,6 +53,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final Group group;
     private final JobTable table;
     private final ProcessTree tree;
+    private final UnprotectedWrites unprotected;
     private final ScheduledExecutorService thread;
     private final AtomicBoolean awake = new AtomicBoolean();
     private volatile Capacity capacity;
@@ -63,11 +65,13 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final Set<Long> asked = new HashSet<>();
 
     private MemberId incarnation;
+    private boolean refused;
 
     JobRunner(Group group, JobTable table, ProcessTree tree, Capacity capacity) {
         this.group = group;
         this.table = table;
         this.tree = tree;
+        this.unprotected = new UnprotectedWrites(table);
         this.capacity = capacity;
         this.incarnation = group.self();
         this.thread = new ScheduledThreadPoolExecutor(
@@ -99,6 +103,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     public void compacted(long after, long to) {
         thread.execute(() -> {
             asked.clear();
+            unprotected.compacted();
             board.replaceAll(table.known());
             wake();
         });
@@ -111,6 +116,12 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     @Override
     public void onState(Group.State state, String why) {
+        wake();
+    }
+
+    @Override
+    public void onStack(Stack stack, long epoch) {
+        unprotected.observe(stack, group.self());
         wake();
     }
 
@@ -145,8 +156,15 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             dismiss();
         }
         if (isIn) {
+            Stack stack = group.stack();
+            unprotected.observe(stack, group.self());
+            refuseIfOpen(stack);
             View view = group.view();
             slots.entrySet().removeIf(taken -> isOver(taken.getKey(), taken.getValue()));
+            if (!capacity.unprotected()) {
+                // This comes first, since only one transition is requested for each revision of a job.
+                board.all().stream().filter(unprotected::includes).forEach(job -> endUnlessRunning(job, view));
+            }
             board.in(RUNNING).forEach(running -> follow(running, view));
             view.member(incarnation.name())
                     .ifPresent(self -> board.in(QUEUED).forEach(queued -> consider(queued, self)));
@@ -194,6 +212,40 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
+    /** Everybody who can join the group can have commands run by its members. At the level {@code none}, that is each user of this machine. */
+    private void refuseIfOpen(Stack stack) {
+        boolean isOpen = capacity.slots() > 0
+                && !capacity.unprotected()
+                && stack.security().equals("none");
+        if (isOpen && !refused) {
+            // 'status' finds this message in the log by its text.
+            LOG.error(
+                    "scheduler={} runs no jobs here: the group is at the security level 'none', so all users of this machine could have commands run by this"
+                            + " node. Protect the group (docs/security-levels.md), or set 'unprotected = true' in the configuration of the scheduler",
+                    group.name());
+        }
+        refused = isOpen;
+    }
+
+    /** Ends a job that anybody may have written. If it only claims to be running, it would be queued again. */
+    private void endUnlessRunning(VersionedJob untrusted, View view) {
+        Job job = untrusted.job();
+        boolean runs = job.state() == RUNNING
+                && (isOurs(job)
+                        ? slots.containsKey(job.id())
+                        : job.attempt()
+                                .filter(last -> view.contains(last.member()))
+                                .isPresent());
+        if (!runs && !job.state().isFinal()) {
+            String why =
+                    "anybody could write this job while the group was at the security level 'none': if it is yours, submit it with a new id";
+            Job end = job.state() == QUEUED
+                    ? JobLifecycle.skipped(job, why, JobTable.now())
+                    : JobLifecycle.lost(job, why, JobTable.now());
+            change(untrusted, end, Optional.empty());
+        }
+    }
+
     private void consider(VersionedJob queued, Member self) {
         Job job = queued.job();
         for (String id : job.spec().after()) {
@@ -207,7 +259,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 return;
             }
         }
-        boolean isFree = slots.size() < capacity.slots() && !slots.containsKey(job.id());
+        boolean isFree = !refused && slots.size() < capacity.slots() && !slots.containsKey(job.id());
         if (isFree && !asked.contains(queued.revision()) && job.spec().target().allows(self)) {
             take(queued);
         }

@@ -68,6 +68,11 @@ final class JobTable {
                 });
     }
 
+    /** The revision of the last write to the database at this member. */
+    long revision() {
+        return database.revision();
+    }
+
     boolean isThere() {
         return database.tables().keySet().containsAll(List.of(JOBS, OUTPUT));
     }

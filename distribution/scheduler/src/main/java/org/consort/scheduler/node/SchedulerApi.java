@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consort.Group;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Output;
@@ -17,26 +18,28 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     private final JobTable table;
     private final JobRunner runner;
+    private final Group group;
     private final Set<CompletableFuture<Job>> waiting = ConcurrentHashMap.newKeySet();
 
-    SchedulerApi(JobTable table, JobRunner runner) {
+    SchedulerApi(JobTable table, JobRunner runner, Group group) {
         this.table = table;
         this.runner = runner;
+        this.group = group;
     }
 
     @Override
     public CompletableFuture<Job> submit(JobSpec spec) {
-        return table.submit(spec);
+        return guarded(table.submit(spec));
     }
 
     @Override
     public CompletableFuture<Job> cancel(String id) {
-        return table.change(id, job -> JobLifecycle.cancelled(job, JobTable.now()));
+        return guarded(table.change(id, job -> JobLifecycle.cancelled(job, JobTable.now())));
     }
 
     @Override
     public CompletableFuture<Job> finished(String id) {
-        CompletableFuture<Job> end = new CompletableFuture<>();
+        CompletableFuture<Job> end = future();
         waiting.add(end);
         var unused = end.whenComplete((job, error) -> waiting.remove(end));
         table.whenFinished(id, end);
@@ -45,12 +48,12 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<Job>> job(String id) {
-        return table.job(id);
+        return guarded(table.job(id));
     }
 
     @Override
     public CompletableFuture<List<Job>> jobs() {
-        return table.jobs()
+        return guarded(table.jobs())
                 .thenApply(all -> all.stream()
                         .map(VersionedJob::job)
                         .sorted(Comparator.comparing(Job::place))
@@ -59,8 +62,19 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<Output>> output(String id) {
-        return runner.output(id)
+        return guarded(runner.output(id))
                 .thenCompose(here -> here.isPresent() ? CompletableFuture.completedFuture(here) : table.output(id));
+    }
+
+    /** Like all futures of the group, it throws if a callback waits for it, which would never end. */
+    private <T> CompletableFuture<T> future() {
+        return group.joined().newIncompleteFuture();
+    }
+
+    private <T> CompletableFuture<T> guarded(CompletableFuture<T> result) {
+        CompletableFuture<Boolean> start = future();
+        start.complete(true);
+        return start.thenCompose(started -> result);
     }
 
     /** Fails the futures of callers that wait for a job. */

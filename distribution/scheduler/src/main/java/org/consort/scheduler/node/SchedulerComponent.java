@@ -47,7 +47,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
     private static final List<String> BOOKKEEPING = List.of("service.", "component.", "felix.", "osgi.", "config.");
 
     private final BundleContext context;
-    private volatile Capacity capacity = new Capacity(0, 1);
+    private volatile Capacity capacity = new Capacity(0, false, 1);
     private String group = "";
     private Optional<ServiceTracker<Group, Open>> groups = Optional.empty();
 
@@ -70,7 +70,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
         Settings settings = settings(configuration);
         String named = settings.text("group", "");
         try {
-            settings.allow(List.of("group", "slots", "history"));
+            settings.allow(List.of("group", "slots", "unprotected", "history"));
             capacity = Capacity.of(settings);
             if (named.equals(group) && groups.filter(open -> open.size() > 0).isPresent()) {
                 groups.ifPresent(open -> open.getTracked()

@@ -17,6 +17,9 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
             required = false)
     int slots();
 
+    @AttributeDefinition(description = "Whether jobs run here although the group is at the security level none")
+    boolean unprotected() default false;
+
     @AttributeDefinition(description = "How many finished jobs the group remembers", min = "1", max = "2000")
     int history() default 1000;
 }

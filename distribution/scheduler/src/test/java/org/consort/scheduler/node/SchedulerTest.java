@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -21,12 +22,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.consort.GroupListener;
+import org.consort.MemberId;
+import org.consort.Message;
+import org.consort.Stack;
+import org.consort.StackOutcome;
+import org.consort.database.Database;
+import org.consort.database.Key;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerException;
 import org.consort.scheduler.SchedulerException.Reason;
 import org.consort.scheduler.Target;
+import org.consort.spi.Settings;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,8 +48,8 @@ class SchedulerTest {
     private static final int TIMEOUT_SECONDS = 60;
     private static final Await AWAIT = Await.real(TIMEOUT_SECONDS * 1000L);
     private static final int KEPT = 50;
-    private static final Capacity TWO = new Capacity(2, KEPT);
-    private static final Capacity NONE = new Capacity(0, KEPT);
+    private static final Capacity TWO = new Capacity(2, true, KEPT);
+    private static final Capacity NONE = new Capacity(0, true, KEPT);
 
     @TempDir
     private Path folder;
@@ -55,6 +64,28 @@ class SchedulerTest {
     @AfterEach
     void close() throws Exception {
         members.close();
+    }
+
+    @Test
+    void jobs_from_before_the_group_was_protected_never_run() throws Exception {
+        for (int member = 0; member < 3; member++) {
+            members.scheduler(member).resize(new Capacity(2, false, KEPT));
+        }
+        Scheduler scheduler = members.at(0);
+        Job queued = get(scheduler.submit(JobSpec.of("true").id("queued").attempts(2)));
+        Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), JobTable.now());
+        get(members.group(0).abstraction(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged)));
+
+        StackOutcome outcome = get(members.group(0).changeStack(Stack.of("ring").secured("encrypted:k1")));
+        assertTrue(outcome instanceof StackOutcome.Changed, outcome::toString);
+
+        assertEquals(SKIPPED, get(scheduler.finished("queued")).state());
+        assertEquals(LOST, get(scheduler.finished("forged")).state());
+        for (int member = 0; member < 3; member++) {
+            get(members.group(member).readPoint());
+        }
+        get(scheduler.submit(JobSpec.of("true").id("later")));
+        assertEquals(SUCCEEDED, get(scheduler.finished("later")).state());
     }
 
     @Test
@@ -74,6 +105,29 @@ class SchedulerTest {
                     get(members.at(member).output(spec.id())).orElseThrow().text());
         }
         assertEquals(List.of("once"), Files.readAllLines(folder.resolve("runs")));
+    }
+
+    @Test
+    void a_callback_cannot_wait_for_the_scheduler() {
+        CompletableFuture<Scheduler> called = new CompletableFuture<>();
+        CompletableFuture<Void> checked = called.thenAccept(scheduler -> List.of(
+                        scheduler.submit(JobSpec.of("true")),
+                        scheduler.cancel("x"),
+                        scheduler.finished("x"),
+                        scheduler.job("x"),
+                        scheduler.jobs(),
+                        scheduler.output("x"))
+                .forEach(future -> assertThrows(IllegalStateException.class, () -> future.get(0, TimeUnit.SECONDS))));
+        members.group(0).listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                called.complete(members.at(0));
+            }
+        });
+
+        get(members.group(0).submit(ByteBuffer.allocate(1)));
+
+        get(checked);
     }
 
     @Test
@@ -124,6 +178,20 @@ class SchedulerTest {
         assertEquals(QUEUED, get(scheduler.job("nowhere")).orElseThrow().state());
         members.scheduler(2).resize(TWO);
         assertEquals("c", memberOf(get(scheduler.finished("nowhere"))));
+    }
+
+    @Test
+    void a_member_runs_no_jobs_in_an_unprotected_group_unless_it_is_configured_to() {
+        Scheduler scheduler = members.at(2);
+        members.scheduler(2).resize(Capacity.of(new Settings("scheduler", Map.of("slots", "2"))));
+
+        get(scheduler.submit(JobSpec.of("true").id("refused").at(Target.member("c"))));
+        get(scheduler.submit(JobSpec.of("true").id("later").at(Target.member("a"))));
+        get(scheduler.finished("later"));
+
+        assertEquals(QUEUED, get(scheduler.job("refused")).orElseThrow().state());
+        members.scheduler(2).resize(TWO);
+        assertEquals(SUCCEEDED, get(scheduler.finished("refused")).state());
     }
 
     @Test

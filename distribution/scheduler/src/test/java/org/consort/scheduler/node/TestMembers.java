@@ -1,5 +1,6 @@
 package org.consort.scheduler.node;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +18,18 @@ final class TestMembers implements AutoCloseable {
     private final List<GroupScheduler> schedulers = new ArrayList<>();
 
     TestMembers(Path folder, Capacity... capacities) throws Exception {
+        Path secrets =
+                Files.writeString(Files.createTempFile(folder, "secrets", ""), "k1 = " + "0123456789abcdef".repeat(4));
         for (Capacity capacity : capacities) {
             String name = String.valueOf((char) ('a' + nodes.size()));
             Node node =
                     Node.start(NodeSettings.named(name).with("tcp", "port", "0").property("letter", name));
             nodes.add(node);
-            Group group = node.join(GroupSettings.named("work").seeds(seeds()));
+            Group group = node.join(GroupSettings.named("work")
+                    .seeds(seeds())
+                    // On a busy machine, the first use of a cipher takes longer than the default allows.
+                    .with("suspicion.timeout.ms", "20000")
+                    .with("security.secrets", secrets.toString()));
             groups.add(group);
             group.joined().join();
             schedulers.add(new GroupScheduler(group, folder.resolve(name).toString(), capacity));
@@ -33,6 +40,10 @@ final class TestMembers implements AutoCloseable {
         return groups.isEmpty()
                 ? new String[0]
                 : new String[] {groups.get(0).view().oldest().addresses().get("tcp")};
+    }
+
+    Group group(int member) {
+        return groups.get(member);
     }
 
     Scheduler at(int member) {

@@ -143,6 +143,11 @@ final class HostNetwork implements AutoCloseable {
         filter(host, "input", "numgen random mod 100 < " + percent + " drop");
     }
 
+    /** The host loses all packets from another one that are larger than this, as behind some tunnels. */
+    void dropLargePackets(int host, int from, int bytes) throws IOException, InterruptedException {
+        filter(host, "input", "ip saddr " + address(from) + " ip length > " + bytes + " drop");
+    }
+
     private void filter(int host, String hook, String rule) throws IOException, InterruptedException {
         run("""
                 ip netns exec %1$s nft -f - <<END

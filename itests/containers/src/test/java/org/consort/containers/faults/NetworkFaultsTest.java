@@ -154,6 +154,21 @@ class NetworkFaultsTest {
         group.awaitOneGroup();
     }
 
+    /** Two of the members hear each other, and one of them can't pass on to the other what the third writes. */
+    @Test
+    void a_path_that_drops_only_large_packets_stops_nobody_else() throws Exception {
+        MultiHostGroup group = groupOf(3);
+        group.network.dropLargePackets(1, 3, 1000);
+        group.network.dropLargePackets(3, 1, 1000);
+
+        group.member(2).writeLargeRows();
+
+        group.member(2).deleteLargeRows();
+        group.network.allowAll(1);
+        group.network.allowAll(3);
+        group.awaitOneGroup();
+    }
+
     @Test
     void two_of_three_machines_that_lose_power_come_back_to_the_state_of_the_third() throws Exception {
         MultiHostGroup group = groupOf(3);
@@ -203,6 +218,27 @@ class NetworkFaultsTest {
         assertTrue(
                 sent < 2L * MemberProgram.LARGE_ROWS * MemberProgram.LARGE_ROW_BYTES,
                 "sent to the joiner: " + sent + " bytes");
+    }
+
+    /** The stages are measured by how much of the state was sent to the node. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 50, 100})
+    void an_excluded_node_rejoins_although_the_first_seed_is_killed_meanwhile(int percent) throws Exception {
+        MultiHostGroup group = groupOf(3);
+        group.member(1).writeLargeRows();
+        group.network.disconnect(3);
+        Await.until("n3 is excluded", () -> group.member(1).state().equals("ACTIVE n1,n2"), group.member(1)::state);
+        group.network.limitRate(3, 40_000);
+        long stage = group.network.sentBytes(3)
+                + (long) percent * MemberProgram.LARGE_ROWS * MemberProgram.LARGE_ROW_BYTES / 100;
+        group.network.connect(3);
+        Await.until("n3 receives the state", () -> group.network.sentBytes(3) >= stage, group.member(3)::state);
+
+        group.kill(1);
+
+        group.network.removeRateLimit(3);
+        group.awaitOneGroup();
+        group.member(2).deleteLargeRows();
     }
 
     private static MultiHostGroup groupOf(int size) throws Exception {

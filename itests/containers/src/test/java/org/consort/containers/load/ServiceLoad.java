@@ -17,6 +17,7 @@ import org.consort.service.OutcomeUnknownException;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceException;
 import org.osgi.framework.ServiceReference;
 
 /**
@@ -84,12 +85,14 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
             open.incrementAndGet();
             try {
                 acknowledged.put(note, register.add(note));
-            } catch (NotExecutedException e) {
-                notExecuted.add(note);
-                count(e.reason().name());
-                LockSupport.parkNanos(PAUSE_NANOS);
-            } catch (OutcomeUnknownException e) {
-                count("UNKNOWN");
+            } catch (ServiceException e) {
+                if (e.getType() == ServiceException.REMOTE && e.getCause() instanceof NotExecutedException no) {
+                    notExecuted.add(note);
+                    count(no.reason().name());
+                    LockSupport.parkNanos(PAUSE_NANOS);
+                } else {
+                    count(e.getCause() instanceof OutcomeUnknownException ? "UNKNOWN" : e.toString());
+                }
             } catch (RuntimeException e) {
                 count(e.toString());
             }

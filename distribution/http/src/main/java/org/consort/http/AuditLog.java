@@ -1,0 +1,56 @@
+package org.consort.http;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Logs who has changed something over HTTP: changes of groups and jobs always, changes of data at the level {@code DEBUG}. Counts the requests that were denied
+ * access, and logs them at most once per second. Thread-safe.
+ */
+final class AuditLog implements LongSupplier {
+
+    /** The name is part of the documentation: users configure the level, or a file of its own. */
+    private static final Logger LOG = LoggerFactory.getLogger("org.consort.http.audit");
+
+    private static final long PAUSE_NANOS = 1_000_000_000L;
+
+    private final LongAdder denied = new LongAdder();
+    private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
+
+    /** The requests that were denied access since the server started. */
+    @Override
+    public long getAsLong() {
+        return denied.sum();
+    }
+
+    /** A request has a response. */
+    void responded(HttpServletRequest request, Role role, int status) {
+        if (status == Problem.UNAUTHORIZED || status == Problem.FORBIDDEN) {
+            denied(request, status);
+        } else if (!request.getMethod().equals("GET") && !request.getMethod().equals("HEAD")) {
+            LOG.atLevel(role == Role.OPERATE ? Level.INFO : Level.DEBUG).log("{} status={}", describe(request), status);
+        }
+    }
+
+    /** A request was denied access. */
+    void denied(HttpServletRequest request, int status) {
+        denied.increment();
+        long due = nextNanos.get();
+        long now = System.nanoTime();
+        if (now - due >= 0 && nextNanos.compareAndSet(due, now + PAUSE_NANOS)) {
+            LOG.warn("denied {} status={} denied-since-start={}", describe(request), status, denied.sum());
+        }
+    }
+
+    /** Without the query, which may contain keys of data. */
+    private static String describe(HttpServletRequest request) {
+        String user = request.getRemoteUser();
+        return "client=" + request.getRemoteAddr() + " user=" + (user == null ? "none" : user) + " "
+                + request.getMethod() + " " + request.getRequestURI();
+    }
+}

@@ -1,0 +1,47 @@
+package org.consort.http;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** The memory that one body takes from a pool. A small body takes none, so it is never refused; the number of connections limits those. Thread-safe. */
+final class BodyMemory {
+
+    static final int FREE_BYTES = 32 << 10;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Semaphore pool;
+    private int freeBytes = FREE_BYTES;
+    private int heldBytes;
+    private boolean released;
+
+    BodyMemory(Semaphore pool) {
+        this.pool = pool;
+    }
+
+    /** Reserves more memory. Returns false if there is too little, or after {@link #release}. */
+    boolean hold(int bytes) {
+        lock.lock();
+        try {
+            int free = Math.min(bytes, freeBytes);
+            if (released || !pool.tryAcquire(bytes - free)) {
+                return false;
+            }
+            freeBytes -= free;
+            heldBytes += bytes - free;
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void release() {
+        lock.lock();
+        try {
+            released = true;
+            pool.release(heldBytes);
+            heldBytes = 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

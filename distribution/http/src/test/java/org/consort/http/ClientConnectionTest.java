@@ -1,0 +1,35 @@
+package org.consort.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the kernel shows its connections only on Linux")
+class ClientConnectionTest {
+
+    @Test
+    void the_kernel_shows_whether_a_client_is_connected_and_whose_it_is() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            ClientConnection connection;
+            try (Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
+                InetSocketAddress end = (InetSocketAddress) client.getLocalSocketAddress();
+                connection = new ClientConnection((InetSocketAddress) server.getLocalSocketAddress(), end);
+                assertEquals(false, connection.isClosed());
+                assertEquals(true, connection.isOwn());
+
+                // Somebody else can have the same port at another address.
+                InetSocketAddress other = new InetSocketAddress("127.0.0.2", end.getPort());
+                assertEquals(false, new ClientConnection(connection.server(), other).isOwn());
+            }
+            assertEquals(true, connection.isClosed());
+            assertEquals(false, connection.isOwn());
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package org.consort.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import jakarta.servlet.ServletOutputStream;
+import jakarta.servlet.WriteListener;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.ByteArrayOutputStream;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consort.Delivery;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.Message;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.View;
+import org.consort.testkit.abstraction.StubGroup;
+import org.junit.jupiter.api.Test;
+
+/** What a client receives, and when. */
+class EventStreamTest {
+
+    private static final MemberId A = new MemberId("a", 1);
+
+    private final EventBuffer events =
+            new EventBuffer(new StubGroup(() -> A, () -> EventBufferTest.view(1, 1, A), () -> EventBufferTest.CONTROL));
+
+    /** What the client has after each flush. */
+    private final List<String> received = new ArrayList<>();
+
+    /** Reads until as much was flushed as there are steps. After each flush, the next step runs. */
+    private void read(Optional<Receipt> seen, Runnable... steps) throws Exception {
+        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+        ServletOutputStream out = new ServletOutputStream() {
+            @Override
+            public void write(int one) {
+                sent.write(one);
+            }
+
+            @Override
+            public boolean isReady() {
+                return true;
+            }
+
+            @Override
+            public void setWriteListener(WriteListener listener) {}
+        };
+        HttpServletResponse response = (HttpServletResponse) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {HttpServletResponse.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("flushBuffer")) {
+                        received.add(sent.toString(StandardCharsets.UTF_8));
+                        sent.reset();
+                        steps[received.size() - 1].run();
+                    }
+                    return method.getName().equals("getOutputStream") ? out : null;
+                });
+        HttpServletRequest request = (HttpServletRequest) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {HttpServletRequest.class},
+                (proxy, method, arguments) -> null);
+        new EventStream(events, request, response).run(seen);
+    }
+
+    private void deliver(long index, int bytes) {
+        events.onMessage(
+                new Message(A, Delivery.ATOMIC, new Receipt(1, index), ByteBuffer.allocate(bytes), Optional.empty()));
+    }
+
+    private void completeFrom(long index) {
+        assertTrue(events.heardFrom(new Outcome.Acknowledged(new Receipt(1, index), ByteBuffer.allocate(0))));
+    }
+
+    /** Else a client of a quiet group waits ten seconds for the headers. */
+    @Test
+    void the_client_gets_headers_and_the_first_event_before_anything_happens() throws Exception {
+        completeFrom(1);
+        read(Optional.empty(), events::close);
+        assertTrue(received.get(0).contains("\"begin\""), received::toString);
+    }
+
+    @Test
+    void a_client_that_has_read_everything_learns_that_this_node_was_out_of_the_group() throws Exception {
+        completeFrom(1);
+        read(
+                Optional.of(new Receipt(1, 1)),
+                () -> deliver(2, 1),
+                () -> {
+                    events.onState(Group.State.JOINING, "taken for dead");
+                    events.onView(EventBufferTest.view(2, 50, A));
+                    deliver(51, 1);
+                },
+                events::close);
+
+        assertEquals(3, received.size());
+        assertTrue(received.get(1).contains("\"index\":2"), received::toString);
+        String after = received.get(2);
+        assertTrue(
+                after.contains("\"compacted\"") && after.contains("\"index\":51") && !after.contains("\"JOINING\""),
+                after);
+    }
+
+    @Test
+    void a_client_that_was_too_slow_reads_on() throws Exception {
+        completeFrom(1);
+        read(
+                Optional.empty(),
+                () -> {
+                    for (int i = 2; i < 6; i++) {
+                        deliver(i, EventBuffer.MOST_BYTES / 2);
+                    }
+                },
+                events::close);
+
+        assertTrue(received.get(1).contains("\"compacted\"") && received.get(1).contains("\"index\":5"));
+    }
+
+    @Test
+    void a_client_gets_the_messages_of_a_group_that_is_founded_again_while_it_reads() throws Exception {
+        View old = EventBufferTest.view(1, 1, A);
+        events.onView(old);
+        completeFrom(21);
+        read(
+                Optional.of(new Receipt(1, 21)),
+                () -> {
+                    events.onState(Group.State.JOINING, "taken for dead");
+                    events.onView(new View(old.line() + 1, 1, 1, old.policy(), List.of(), 1, old.members()));
+                    deliver(2, 1);
+                },
+                events::close);
+
+        assertTrue(
+                received.get(1).contains("\"compacted\"") && received.get(1).contains("\"message\""),
+                received::toString);
+    }
+}

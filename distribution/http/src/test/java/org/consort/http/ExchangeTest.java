@@ -1,0 +1,91 @@
+package org.consort.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import jakarta.servlet.AsyncContext;
+import jakarta.servlet.ServletOutputStream;
+import jakarta.servlet.WriteListener;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What clients get while others use up the memory for bodies. */
+class ExchangeTest {
+
+    private static final int LARGE = 2 * BodyMemory.FREE_BYTES;
+
+    private final Exchanges all = new Exchanges();
+    private int status;
+
+    private <T> T stub(Class<T> type, Map<String, Object> results) {
+        return type.cast(Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("setStatus")) {
+                        status = (int) arguments[0];
+                    }
+                    return results.get(method.getName());
+                }));
+    }
+
+    private Exchange begin(String method) {
+        ServletOutputStream out = new ServletOutputStream() {
+            @Override
+            public void write(int one) {}
+
+            @Override
+            public boolean isReady() {
+                return false;
+            }
+
+            @Override
+            public void setWriteListener(WriteListener listener) {}
+        };
+        HttpServletRequest request = stub(
+                HttpServletRequest.class,
+                Map.of(
+                        "getMethod",
+                        method,
+                        "getLocalAddr",
+                        "::1",
+                        "getLocalPort",
+                        1,
+                        "getRemoteAddr",
+                        "::1",
+                        "getRemotePort",
+                        2));
+        HttpServletResponse response = stub(HttpServletResponse.class, Map.of("getOutputStream", out));
+        all.begin();
+        return new Exchange(stub(AsyncContext.class, Map.of("getRequest", request, "getResponse", response)), all);
+    }
+
+    private int respond(String method, int bytes) {
+        begin(method).send(ApiResponse.of("x".repeat(bytes)));
+        return status;
+    }
+
+    @Test
+    void incomplete_requests_hold_back_only_large_requests_and_only_until_they_end() {
+        Exchange slow = begin("POST");
+        assertTrue(slow.hold(BodyMemory.FREE_BYTES));
+        assertTrue(slow.hold(all.requestMemory.availablePermits()));
+
+        assertFalse(begin("POST").hold(LARGE));
+        assertTrue(begin("POST").hold(100));
+        assertEquals(200, respond("GET", LARGE));
+        slow.end();
+        assertTrue(begin("POST").hold(LARGE));
+    }
+
+    @Test
+    void a_change_is_never_reported_as_not_done_for_lack_of_memory_for_its_response() {
+        all.responseMemory.drainPermits();
+
+        assertEquals(200, respond("DELETE", 100));
+        assertEquals(504, respond("POST", LARGE));
+        assertEquals(503, respond("GET", LARGE));
+    }
+}

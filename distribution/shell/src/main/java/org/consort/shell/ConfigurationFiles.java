@@ -1,0 +1,53 @@
+package org.consort.shell;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.consort.shell.Problems.Problem;
+
+/** Finds Consort's files in {@code etc/} that are not in force as they are written. File Install only logs that it can't read one. */
+final class ConfigurationFiles {
+
+    private ConfigurationFiles() {}
+
+    /** Compares the files with the PIDs that Config Admin has. */
+    static List<Problem> problems(Path etc, List<String> pids) {
+        File[] files =
+                etc.toFile().listFiles((folder, name) -> name.startsWith("org.consort.") && name.endsWith(".cfg"));
+        if (files == null) {
+            return List.of(new Problem("etc/ can't be read: check its owner and permissions", true));
+        }
+        return Stream.of(files)
+                .sorted()
+                .flatMap(file -> problem(file, pids).stream())
+                .toList();
+    }
+
+    private static Optional<Problem> problem(File file, List<String> pids) {
+        String name = "etc/" + file.getName();
+        Properties settings = new Properties();
+        try {
+            String text = new String(Files.readAllBytes(file.toPath()), StandardCharsets.UTF_8);
+            settings.load(new StringReader(text.replaceFirst("^\ufeff", "")));
+        } catch (IOException e) {
+            return Optional.of(new Problem(name + " can't be read: " + e + ". Check its owner and permissions", true));
+        } catch (IllegalArgumentException e) {
+            return Optional.of(new Problem(
+                    name + " can't be read: " + e.getMessage() + " Write a backslash as two of them", true));
+        }
+        if (settings.toString().contains("\ufffd")) {
+            return Optional.of(new Problem(name + " has a setting that is not UTF-8: save it as UTF-8", true));
+        }
+        return pids.contains(file.getName().replaceFirst("\\.cfg$", "").replaceFirst("-", "~"))
+                ? Optional.empty()
+                : Optional.of(
+                        new Problem(name + " is not in force yet: if this lasts, the files in log/ tell why", false));
+    }
+}

@@ -1,0 +1,101 @@
+package org.consort.shell;
+
+import java.io.IOException;
+import java.util.Dictionary;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.osgi.framework.Constants;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts configured parts again that have failed to start, such as a transport whose port was taken. The cause may be gone, although nobody has changed the
+ * configuration, and Declarative Services tries only once. The pauses become longer.
+ */
+@Component(service = FailedParts.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class FailedParts {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FailedParts.class);
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MOST_LOOKS = 64;
+
+    private final ServiceComponentRuntime components;
+    private final ConfigurationAdmin configurations;
+    private final Thread thread = new Thread(this::run, "consort-retry");
+    /** How often a part was found failed, by PID. */
+    private final Map<String, Integer> looks = new HashMap<>();
+
+    private volatile boolean stopped;
+
+    /** Starts to look, on a separate thread. */
+    @Activate
+    public FailedParts(@Reference ServiceComponentRuntime components, @Reference ConfigurationAdmin configurations) {
+        this.components = components;
+        this.configurations = configurations;
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Stops looking. */
+    @Deactivate
+    public void stop() {
+        stopped = true;
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        while (!stopped) {
+            LockSupport.parkNanos(LOOK_NANOS);
+            if (!stopped) {
+                look();
+            }
+        }
+    }
+
+    private void look() {
+        Map<String, String> failed = new HashMap<>();
+        for (ComponentDescriptionDTO description : components.getComponentDescriptionDTOs()) {
+            if (description.name.startsWith("org.consort.")) {
+                for (ComponentConfigurationDTO each : components.getComponentConfigurationDTOs(description)) {
+                    if (each.state == ComponentConfigurationDTO.FAILED_ACTIVATION
+                            && each.properties.get(Constants.SERVICE_PID) instanceof String pid) {
+                        failed.put(pid, Problems.reason(each.failure));
+                    }
+                }
+            }
+        }
+        looks.keySet().retainAll(failed.keySet());
+        failed.forEach((pid, why) -> {
+            // At the 2nd look, the 4th, the 8th, and so on; then at every 64th.
+            int count = looks.merge(pid, 1, Integer::sum);
+            if (count > 1 && (Integer.bitCount(count) == 1 || count % MOST_LOOKS == 0)) {
+                LOG.info("{} starts again; it has failed: {}", pid, why);
+                restart(pid);
+            }
+        });
+    }
+
+    private void restart(String pid) {
+        try {
+            Configuration configuration = configurations.getConfiguration(pid, "?");
+            Dictionary<String, Object> same = configuration.getProperties();
+            if (same != null) {
+                configuration.update(same);
+            }
+        } catch (IOException | IllegalStateException e) {
+            LOG.warn("{} can't be started again: {}", pid, e.toString());
+        }
+    }
+}

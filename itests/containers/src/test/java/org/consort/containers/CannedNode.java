@@ -1,0 +1,129 @@
+package org.consort.containers;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+
+/**
+ * Serves the console of the distribution with the state of a group that a test describes, for states and sizes that real containers can't be brought
+ * into quickly. {@code docs/openapi.yaml} checks each answer.
+ */
+final class CannedNode implements AutoCloseable {
+
+    private static final String PULSE = "v1/groups/main/pulse";
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private final OpenApiContract openApi = new OpenApiContract(Path.of("../../docs/openapi.yaml"));
+    private final JarFile console = new JarFile(Jars.of("consort-console").toFile());
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private volatile ObjectNode pulse = JSON.createObjectNode();
+    private volatile int refusalStatus;
+    private volatile String refusal = "";
+
+    CannedNode() throws IOException {
+        server.createContext("/", this::page);
+        server.createContext(
+                "/v1/groups", exchange -> answer(exchange, 200, "{\"groups\": [" + pulse.get("group") + "]}"));
+        server.createContext(
+                "/v1/modules",
+                exchange -> answer(
+                        exchange,
+                        200,
+                        "{\"protocols\": [\"quorum\", \"ring\"], \"transports\": [\"aeron\", \"tcp\"],"
+                                + " \"security\": [\"none\", \"authenticated\", \"encrypted\"]}"));
+        // The stream ends after each pulse, and the browser opens it again.
+        server.createContext(
+                "/" + PULSE,
+                exchange -> send(exchange, 200, "text/event-stream", "retry: 100\ndata: " + pulse + "\n\n"));
+        server.createContext(
+                "/v1/groups/main/stack",
+                exchange -> answer(exchange, refusalStatus, JSON.writeValueAsString(Map.of("detail", refusal))));
+        server.start();
+    }
+
+    String address() {
+        return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+    }
+
+    /** What a node reports of a group of healthy members with these names. The first is the node itself. */
+    static ObjectNode pulse(String protocol, List<String> names) throws IOException {
+        ObjectNode pulse = read("""
+                {"before": [], "events": [], "rates": {"time": %d, "entries": 1200, "bytes": 90000, "read": {}, "delivery": {}},
+                 "group": {"name": "main", "state": "ACTIVE", "why": "", "self": "%s", "epoch": 1, "models": ["control"], "members": [],
+                           "stack": {"protocol": "%s", "transport": "tcp", "security": "encrypted", "settings": {}}}}
+                """, System.currentTimeMillis(), names.get(0), protocol);
+        String first = protocol.equals("ring") ? "numberer" : "leader";
+        for (int i = 0; i < names.size(); i++) {
+            ((ArrayNode) pulse.at("/group/members"))
+                    .add(read("""
+                            {"name": "%s", "self": %b, "role": "%s", "addresses": {"tcp": "127.0.0.1:%d"}, "properties": {}, "linkTo": true,
+                             "linkFrom": true, "suspected": false, "roundTripMicros": 1200, "inFlightBytes": 0, "behind": 0}
+                            """, names.get(i), i == 0, i == 0 ? first : "member", 7801 + i));
+        }
+        return pulse;
+    }
+
+    private static ObjectNode read(String text, Object... values) throws IOException {
+        return (ObjectNode) JSON.readTree(text.formatted(values));
+    }
+
+    /** What the page shows from now on. */
+    void show(ObjectNode next) throws IOException {
+        openApi.check(new Curl("GET", address() + PULSE, ""), 200, next.toString());
+        pulse = next.deepCopy();
+    }
+
+    /** How the node answers changes of the stack. */
+    void refuse(int status, String why) {
+        refusalStatus = status;
+        refusal = why;
+    }
+
+    private void page(HttpExchange exchange) throws IOException {
+        String path = exchange.getRequestURI().getPath();
+        String name = path.equals("/") ? "index.html" : path.replaceFirst(".*/", "");
+        ZipEntry file = console.getEntry("org/consort/console/page/" + name);
+        if (file == null) {
+            answer(exchange, 404, "{}");
+            return;
+        }
+        String type = Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml")
+                .get(name.replaceFirst(".*\\.", ""));
+        try (InputStream in = console.getInputStream(file)) {
+            send(exchange, 200, type, new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+        send(exchange, status, "application/json", text);
+    }
+
+    private static void send(HttpExchange exchange, int status, String type, String text) throws IOException {
+        try (exchange) {
+            exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().set("Content-Type", type + ";charset=utf-8");
+            exchange.getResponseHeaders().set("Content-Security-Policy", "default-src 'self'");
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, bytes.length);
+            exchange.getResponseBody().write(bytes);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.stop(0);
+        console.close();
+    }
+}

@@ -1,0 +1,230 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
+
+/** The console's page in a real browser, in states and sizes of a group that are described instead of brought about. */
+class ConsolePageTest {
+
+    private static final List<String> THREE = List.of("a", "b", "c");
+    private static final String COLOUR = "return getComputedStyle(document.querySelector('h1')).color";
+    private static final String IS_DISARMED = "return document.querySelector('#stack button').disabled";
+    private static final Map<String, String> HEADLINES =
+            Map.of("BLOCKED", "Blocked at", "JOINING", "is looking for its group", "LEFT", "has left the group");
+    private static final String FAILURE =
+            "a model failed: com.example.orders.inventory.ReservationNotFoundException: 4711";
+    /** The list can't be clicked while a dialog is open. */
+    private static final String CHOOSE_THEME =
+            "const list = document.querySelector('#theme'); list.value = '%s'; list.dispatchEvent(new Event('change'))";
+
+    private static final String LINKS =
+            "return [...document.querySelectorAll('%s')].map(link => link.textContent + ' ' + link.href)";
+
+    @AutoClose
+    private static Browser browser;
+
+    @AutoClose
+    private CannedNode node;
+
+    @BeforeAll
+    static void start() {
+        browser = new Browser();
+    }
+
+    @BeforeEach
+    void listen() throws Exception {
+        node = new CannedNode();
+    }
+
+    private void open(ObjectNode pulse) throws Exception {
+        node.show(pulse);
+        browser.open(node.address());
+        browser.await("#foot", "Seen by");
+    }
+
+    @Test
+    void a_blocked_group_says_so_and_why_and_does_not_look_like_a_healthy_one() throws Exception {
+        ObjectNode pulse = CannedNode.pulse("quorum", THREE);
+        open(pulse);
+        browser.await("h1", "3 members in a quorum led by a");
+        Object calm = browser.ask(COLOUR);
+        browser.click("#stack label", "ring");
+        browser.await("#stack button", "Switch to ring");
+
+        pulse.withObject("/group")
+                .put("state", "BLOCKED")
+                .put("why", "too few of the voters are there; waiting for b, c");
+        node.show(pulse);
+        browser.await("h1", "Blocked at a");
+        browser.await("#story", "Too few of the voters are there; waiting for b, c.");
+        assertNotEquals(calm, browser.ask(COLOUR));
+        assertEquals(true, browser.ask(IS_DISARMED), "a blocked group can't switch");
+        browser.await("#groups", "main blocked");
+    }
+
+    @Test
+    void a_warning_of_a_group_that_goes_on_is_shown() throws Exception {
+        ObjectNode pulse = CannedNode.pulse("ring", THREE);
+        pulse.withObject("/group").put("why", "another group of this name runs, with x");
+        open(pulse);
+        browser.await("#story", "Another group of this name runs, with x.");
+    }
+
+    @Test
+    void removing_protection_names_what_is_lost_and_a_refusal_disarms_the_button() throws Exception {
+        open(CannedNode.pulse("ring", THREE));
+        browser.click("#stack label", "none");
+        browser.click("#stack button", "Switch to ring over tcp, unprotected");
+        browser.await("dialog h2", "Remove the protection of main?");
+        browser.await("dialog", "everybody who can reach the port of a member can read and change all messages");
+        assertEquals("Cancel", browser.ask("return document.activeElement.textContent"));
+
+        node.refuse(409, "nothing has changed: c can't");
+        browser.click("dialog button", "Remove the protection");
+        browser.await("dialog", "Nothing has changed: c can't.");
+        browser.press(Keys.ENTER);
+        assertEquals(true, browser.ask(IS_DISARMED), "still armed");
+        browser.await("#stack label:has([name=security]:checked)", "encrypted");
+    }
+
+    @Test
+    void a_change_without_an_answer_in_time_is_not_called_refused() throws Exception {
+        open(CannedNode.pulse("ring", THREE));
+        node.refuse(504, "it may be done, or yet be done");
+        browser.click("#stack label", "quorum");
+        browser.click("#stack button", "Switch to quorum");
+        browser.click("dialog button", "Switch");
+        browser.await("dialog", "Whether the group switches is not known yet");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ring, 3", "ring, 8", "ring, 20", "ring, 60", "quorum, 3", "quorum, 20", "quorum, 60"})
+    void members_can_be_told_apart_at_any_width_and_in_the_dark(String protocol, int count) throws Exception {
+        List<String> pods = pods(count + 5);
+        ObjectNode pulse = CannedNode.pulse(protocol, pods.subList(0, count));
+        ObjectNode view = pulse.withArray("/events").addObject();
+        view.put("id", 2)
+                .put("time", System.currentTimeMillis())
+                .put("type", "view")
+                .put("number", 2);
+        view.putArray("joined");
+        view.putArray("members").add(pods.get(0));
+        pods.subList(count, count + 5).forEach(name -> view.withObject("/left").put(name, "died"));
+        open(pulse);
+
+        assertLegible(protocol + "-" + count);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 20, 60})
+    void dialogs_and_groups_in_trouble_are_legible_at_any_width_and_in_the_dark(int count) throws Exception {
+        List<String> pods = pods(count);
+        String missing = String.join(", ", pods.subList(count / 2, count));
+        ObjectNode pulse = CannedNode.pulse("quorum", pods);
+        open(pulse);
+        assertLegibleDialogs(count, "nothing has changed: no answer from " + missing);
+
+        for (int i = count / 2; i < count; i++) {
+            pulse.withObject("/group/members/" + i)
+                    .put("suspected", true)
+                    .put("linkTo", false)
+                    .put("linkFrom", false);
+        }
+        for (String state : List.of("BLOCKED", "JOINING", "LEFT")) {
+            pulse.withObject("/group")
+                    .put("state", state)
+                    .put("why", state.equals("LEFT") ? FAILURE : "waiting for " + missing);
+            node.show(pulse);
+            browser.await("h1", HEADLINES.get(state));
+            browser.ask("scrollTo(0, 0)");
+            assertLegible(state + "-" + count);
+        }
+    }
+
+    private void assertLegibleDialogs(int count, String refusal) throws Exception {
+        node.refuse(409, refusal);
+        browser.click("#stack label", "ring");
+        browser.click("#stack button", "Switch to ring");
+        browser.await("dialog h2", "Switch");
+        assertLegible("switch-" + count);
+        browser.click("dialog button", "Switch");
+        browser.await("dialog", "Nothing has changed");
+        assertLegible("refusal-" + count);
+        browser.press(Keys.ENTER);
+        browser.click("#stack label", "none");
+        browser.click("#stack button", "Switch to");
+        browser.await("dialog h2", "Remove the protection");
+        assertLegible("unprotect-" + count);
+        browser.click("dialog button", "Cancel");
+    }
+
+    /** The names of pods differ only at the end. */
+    private static List<String> pods(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "orders-7d9f8b6c5-xm" + (char) ('b' + i / 10) + i % 10 + "q")
+                .toList();
+    }
+
+    private static void assertLegible(String scene) throws Exception {
+        String illegible = Files.readString(Path.of("src/test/resources/illegible.js"));
+        for (int width : new int[] {390, 1400}) {
+            assertEquals(width, browser.widthAt(width), scene + " scrolls sideways");
+            for (String theme : List.of("light", "dark")) {
+                browser.ask(CHOOSE_THEME.formatted(theme));
+                // Members move to their places after a change of the size.
+                Await.until(
+                        scene + " is legible, " + width + " wide, " + theme,
+                        () -> browser.ask(illegible).equals(List.of()),
+                        () -> "" + browser.ask(illegible));
+                browser.screenshot(scene + "-" + width + "-" + theme);
+            }
+        }
+    }
+
+    @Test
+    void a_token_outside_of_the_drawing_does_not_widen_the_page() throws Exception {
+        open(CannedNode.pulse("ring", THREE));
+        browser.await("#table", "c");
+        browser.widthAt(390);
+        browser.ask("document.querySelector('#figure .turning').style.translate = '500px'");
+        assertEquals(390, browser.widthAt(390));
+    }
+
+    @Test
+    void the_consoles_of_other_members_are_a_click_away_also_when_this_node_is_gone() throws Exception {
+        ObjectNode pulse = CannedNode.pulse("ring", List.of("a", "b", "c", "d"));
+        pulse.withObject("/group/members/2/properties").put("console", "https://c.example.org/");
+        pulse.withObject("/group/members/3/properties").put("console", "javascript:alert(1)");
+        open(pulse);
+        browser.await("#table", "b");
+        int port = Integer.parseInt(node.address().replaceAll(".*:|/", ""));
+        List<String> links =
+                List.of("b http://127.0.0.1:" + (port + 1) + "/#group=main", "c https://c.example.org/#group=main");
+        assertEquals(links, browser.ask(LINKS.formatted("#table a")));
+
+        browser.ask("document.querySelector('#table a').focus()");
+        pulse.withObject("/group/members/1").put("behind", 4711);
+        node.show(pulse);
+        browser.await("#table", "4,711");
+        assertEquals("b", browser.ask("return document.activeElement.textContent"), "the focus is lost");
+
+        node.close();
+        browser.await("#trouble", "open the console of another member");
+        assertEquals(links, browser.ask(LINKS.formatted("#trouble a")));
+    }
+}

@@ -1,0 +1,77 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Node;
+import org.consort.NodeSettings;
+import org.consort.service.Replicated;
+import org.consort.service.Services;
+import org.junit.jupiter.api.Test;
+
+/** The example in the Javadoc of {@link Services} runs as printed, at a real node. */
+class JavadocExampleTest {
+
+    /** The interface that callers see. */
+    public interface Counter {
+        int add(int number);
+    }
+
+    private static final class PlainCounter implements Counter, Replicated {
+        private int sum;
+
+        @Override
+        public int add(int number) {
+            sum += number;
+            return sum;
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeInt(sum);
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            sum = new DataInputStream(in).readInt();
+        }
+    }
+
+    @Test
+    void the_example_does_what_it_says() throws IOException {
+        int port = TestHome.freePort();
+        try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", String.valueOf(port)))) {
+            Group group = node.join(GroupSettings.named("g").seeds("127.0.0.1:" + port));
+            group.joined().join();
+            Services services = group.abstraction(Services.class);
+            services.replicate(Counter.class, "counter", new PlainCounter()).active(); // at each member that carries it
+            Counter counter = services.proxy(Counter.class, "counter"); // at any member
+            counter.add(5);
+
+            assertEquals(7, counter.add(2));
+        }
+    }
+
+    @Test
+    void the_example_is_the_documented_one() throws IOException {
+        String page = Files.readString(Path.of("../../api/src/main/java/org/consort/service/Services.java"));
+        int begin = page.indexOf("<pre>{@code") + "<pre>{@code".length();
+        String example = page.substring(begin, page.indexOf("}</pre>", begin)).replace("\n * ", "\n");
+        String source = Files.readString(Path.of("src/test/java/org/consort/containers/JavadocExampleTest.java"));
+
+        assertTrue(words(source).contains(words(example)), "run this example here:" + example);
+    }
+
+    private static String words(String text) {
+        return text.strip().replaceAll("\\s+", " ");
+    }
+}

@@ -1,0 +1,130 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which files the scripts trust, copy and replace. The distribution has no jars, so no container starts. */
+class ScriptFilesTest {
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void install() throws Exception {
+        shell("mkdir -p dist/lib dist/bundles; cp -R \"$0/bin\" \"$0/etc\" \"$0/deployment\" dist")
+                .expect(0);
+    }
+
+    private ConsortScript.Result shell(String lines) throws Exception {
+        String distribution = ConsortScript.distribution().toAbsolutePath().toString();
+        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", lines, distribution).directory(folder.toFile());
+        shell.environment().keySet().removeIf(name -> name.matches("CONSORT_.*|XDG_.*|LC_.*|LANG"));
+        shell.environment().put("HOME", folder.toString());
+        shell.environment().put("PATH", folder.resolve("dist/bin") + ":" + System.getenv("PATH"));
+        return ConsortScript.run(shell, folder.resolve("output"), 60);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mkdir h; chown 65534 h; consort create --home h",
+                "mkdir own; ln -s own link; chown -h 65534 link; ln -s link h; consort create --home h",
+                "mkdir -p h/etc x/log; chown 65534 x; ln -s ../x/log h/log; consort start --home h",
+                "mkdir sandbox; chown 65534 sandbox; consort sandbox",
+                "mkdir -p s/a/log; chown 65534 s/a/log; consort sandbox --folder s",
+                "mkdir d; chown 65534 d; consort demo --folder d",
+                "consort create --home a; chown 65534 .config; consort create --home b",
+                "consort create --home a; chown 65534 .config/consort/secrets; consort create --home b"
+            })
+    void what_another_user_controls_is_refused(String lines) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
+        shell(lines).expect(1).says("belongs to another user");
+    }
+
+    @Test
+    void a_folder_that_all_can_write_to_has_to_be_sticky_or_trusted() throws Exception {
+        shell("mkdir -m 777 p; consort create --home p/a").expect(1).says("all users can write to");
+        assertFalse(Files.exists(folder.resolve("p/a")));
+        shell("CONSORT_TRUST_FOLDERS=yes consort create --home p/a").expect(0);
+        shell("chmod +t p; ln -s \"$PWD/p\" link; consort create --home link/b").expect(0);
+        shell("consort create --home p").expect(1).says("all users can write to");
+    }
+
+    @Test
+    void folders_that_all_could_read_are_closed() throws Exception {
+        shell("mkdir h; mkdir -m 755 h/log; mkdir -m 750 h/data; consort create --home h")
+                .expect(0);
+        shell("ls -ld h/log").says("drwx------");
+        shell("ls -ld h/data").says("drwxr-x---");
+    }
+
+    @Test
+    void a_home_gets_a_writable_copy_of_an_etc_that_is_a_link_and_read_only() throws Exception {
+        shell("mv dist/etc .; ln -s \"$PWD/etc\" dist/etc; chmod -R a-w etc; consort create --home h --name a")
+                .expect(0);
+        shell("ls -l h/etc/org.consort.node.cfg").says("-rw");
+        shell("cat etc/org.consort.node.cfg").says("name = node-1");
+    }
+
+    @Test
+    void create_refuses_what_a_node_would_refuse() throws Exception {
+        for (String seeds : new String[] {"a:1,a:99999", "a:x", "a:1;b:2"}) {
+            shell("consort create --home h --seeds '" + seeds + "'").expect(1).says("--seeds wants");
+        }
+        shell("consort create --home h --name " + "x".repeat(65)).expect(1).says("at most 64");
+        shell("echo 'k1 =' >s; consort create --home h --secrets s").expect(1).says("at least 32");
+
+        Files.writeString(folder.resolve("s"), "\ufeffk1 = " + "x".repeat(32) + "\r\n\r\nk2 = " + "y".repeat(32));
+        shell("consort create --home h --secrets s --seeds 'a:1, [::1]:2,fast@dns:b:3,file:/s'")
+                .expect(0);
+        shell("cat h/etc/org.consort.group-main.cfg").says("encrypted:k1");
+    }
+
+    @Test
+    void mounted_secrets_do_not_replace_that_of_a_created_home() throws Exception {
+        shell("consort create --home h; mkdir s; CONSORT_HOME=h CONSORT_SECRETS=s dist/deployment/container/entrypoint")
+                .expect(1)
+                .says("would replace h/secrets");
+        assertEquals(-1, Files.mismatch(folder.resolve("h/secrets"), folder.resolve(".config/consort/secrets")));
+    }
+
+    @Test
+    void an_upgrade_restores_no_deleted_configuration_and_keeps_the_operators_files() throws Exception {
+        shell("""
+                cp -R dist next
+                touch next/lib/consort-launcher.jar next/secrets next/tokens
+                echo mine | tee dist/secrets dist/tokens
+                rm dist/etc/org.consort.http.cfg
+                consort upgrade next
+                """).expect(0);
+
+        assertFalse(Files.exists(folder.resolve("dist/etc/org.consort.http.cfg")));
+        assertEquals("mine\nmine\n", shell("cat dist/secrets dist/tokens").output());
+        shell("mkdir -p dist/.upgrade/old/lib; consort upgrade next").expect(1).says("has not finished");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LANG=xx_XX.UTF-8", "LC_CTYPE=UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8"})
+    void letters_beyond_ascii_survive_a_locale_that_is_not_installed(String locale) throws Exception {
+        Files.writeString(folder.resolve("word"), "Köln");
+        shell(locale + " \"$0/bin/consort\" $(cat word)").says("unknown verb 'Köln'");
+    }
+
+    @Test
+    void the_doctor_finds_a_full_volume_for_data() throws Exception {
+        String mount = "unshare --mount sh -ec 'mount -t tmpfs -o size=4k tmpfs h/data; \"$@\"' sh ";
+        shell("consort create --home h").expect(0);
+        assumeTrue(shell(mount + "true").code() == 0, "needs the right to mount a file system");
+
+        shell(mount + "\"$0/bin/consort\" doctor --home h").expect(1).says("h/data is full");
+    }
+}
