@@ -4,18 +4,21 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
-import org.osgi.service.servlet.runtime.HttpServiceRuntime;
+import org.osgi.service.cm.ConfigurationException;
+import org.osgi.service.cm.ManagedService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Has Felix HTTP listen at an address. Felix HTTP opens its port when it gets a configuration ({@code org.apache.felix.http.require.config} is set in
@@ -23,11 +26,11 @@ import org.osgi.service.servlet.runtime.HttpServiceRuntime;
  */
 final class HttpListener {
 
+    private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
     private static final String PID = "org.apache.felix.http";
     private static final String HOST = "org.apache.felix.http.host";
     private static final String PORT = "org.osgi.service.http.port";
-    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long UPDATE_SECONDS = 5;
 
     /** Event streams send something at least every ten seconds. */
     private static final long IDLE_MILLIS = 30_000;
@@ -40,8 +43,11 @@ final class HttpListener {
 
     private final BundleContext bundles;
     private final ConfigurationAdmin configurations;
+    private final ManagedService server;
 
-    HttpListener(BundleContext bundles, ConfigurationAdmin configurations) {
+    /** @param server the service through which Felix HTTP gets its configuration */
+    HttpListener(BundleContext bundles, ConfigurationAdmin configurations, ManagedService server) {
+        this.server = server;
         this.bundles = bundles;
         this.configurations = configurations;
     }
@@ -75,29 +81,14 @@ final class HttpListener {
 
     /** Fails if the port is taken. Felix HTTP would only log that. */
     private static void refuseIfTaken(HttpSettings settings) {
-        try {
-            bind(settings.host(), settings.port());
+        try (ServerSocket free = new ServerSocket()) {
+            free.setReuseAddress(true);
+            free.bind(new InetSocketAddress(settings.host(), settings.port()));
         } catch (IOException e) {
             throw new IllegalStateException(
                     "org.consort.http: can't listen at " + settings.address() + ": " + e.getMessage()
                             + ". Set another 'port' in etc/org.consort.http.cfg",
                     e);
-        }
-    }
-
-    private static void bind(String host, int port) throws IOException {
-        try (ServerSocket free = new ServerSocket()) {
-            free.setReuseAddress(true);
-            free.bind(new InetSocketAddress(host, port));
-        }
-    }
-
-    private static boolean isFree(Dictionary<String, Object> felix) {
-        try {
-            bind(String.valueOf(felix.get(HOST)), (int) felix.get(PORT));
-            return true;
-        } catch (IOException e) {
-            return false;
         }
     }
 
@@ -120,21 +111,38 @@ final class HttpListener {
                 0L);
     }
 
-    /** Closes the server if it is open, and deletes a configuration that a killed process has left behind. */
+    /** Closes the server if it is open, and deletes a configuration that a killed process has left behind. The port is free when this returns. */
     void close() throws IOException {
         Configuration configuration = configurations.getConfiguration(PID, "?");
-        Dictionary<String, Object> felix = configuration.getProperties();
-        if (felix == null) {
+        if (configuration.getProperties() == null) {
             return;
         }
-        // While the framework stops, no other server needs the port, and it may stay open until this call returns.
-        boolean waits = bundles.getBundle(0).getState() != Bundle.STOPPING
-                && bundles.getServiceReference(HttpServiceRuntime.class) != null;
+        // Felix HTTP must not start or stop in two threads at once. Config Admin reports the deletion in its own
+        // thread, perhaps while the bundle of Felix HTTP stops, so nothing may be left to do by then.
+        awaitPendingUpdates();
+        try {
+            server.updated(null);
+        } catch (ConfigurationException e) {
+            throw new IllegalStateException("org.consort.http: the server can't be closed: " + e.getMessage(), e);
+        }
         configuration.delete();
-        long deadline = System.nanoTime() + CLOSE_NANOS;
-        // Felix HTTP unregisters its services first, and closes the port when nobody uses them any more.
-        while (waits && !isFree(felix) && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(LOOK_NANOS);
+    }
+
+    /** Felix Config Admin calls managed services in order, so it calls a new one after all earlier updates. */
+    private void awaitPendingUpdates() {
+        CountDownLatch called = new CountDownLatch(1);
+        ServiceRegistration<ManagedService> marker = bundles.registerService(
+                ManagedService.class,
+                none -> called.countDown(),
+                new Hashtable<>(Map.of(Constants.SERVICE_PID, HttpListener.class.getName())));
+        try {
+            if (!called.await(UPDATE_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("Config Admin has been busy for {} s; the HTTP server is closed anyway", UPDATE_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            marker.unregister();
         }
     }
 }

@@ -31,13 +31,7 @@ import org.osgi.service.servlet.whiteboard.Preprocessor;
         service = Server.class,
         immediate = true,
         configurationPid = "org.consort.http",
-        configurationPolicy = ConfigurationPolicy.REQUIRE,
-        // Felix HTTP, which opens its port when it is configured. Until then, the launcher answers probes.
-        reference =
-                @Reference(
-                        name = "felix",
-                        service = ManagedService.class,
-                        target = "(service.pid=org.apache.felix.http)"))
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class Server {
 
     private final HttpSettings settings;
@@ -52,12 +46,16 @@ public final class Server {
     /**
      * Reads the configuration.
      *
+     * @param felix Felix HTTP, which opens its port when it is configured. Until then, the launcher answers probes
      * @throws IllegalArgumentException for an unknown or invalid setting, or if other machines could use the groups without
      *     credentials
      */
     @Activate
     public Server(
-            BundleContext bundles, @Reference ConfigurationAdmin configurations, Map<String, Object> configuration) {
+            BundleContext bundles,
+            @Reference ConfigurationAdmin configurations,
+            @Reference(target = "(service.pid=org.apache.felix.http)") ManagedService felix,
+            Map<String, Object> configuration) {
         this.settings = HttpSettings.of(configuration);
         this.connections = new ConnectionLimit(settings.bounds().connections());
         this.filter = new AccessFilter(
@@ -67,7 +65,7 @@ public final class Server {
                 connections::admitted);
         this.servlet = new ApiServlet(settings.bounds(), audit);
         this.bundles = bundles;
-        this.listener = new HttpListener(bundles, configurations);
+        this.listener = new HttpListener(bundles, configurations, felix);
     }
 
     /** Adds a group. */

@@ -1,6 +1,8 @@
 package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +22,8 @@ class ProbeTest {
 
     /** Two probes in a row fail only if nobody answers for as long as the shipped {@code livenessProbe} waits between them. */
     private static final long FORGIVEN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final Duration LESS_THAN_A_TIMEOUT = Duration.ofSeconds(5);
 
     /** No answer. */
     private static final int NOBODY = 0;
@@ -60,6 +65,32 @@ class ProbeTest {
                         return status(port, "ready") == 200;
                     },
                     home::log);
+        } finally {
+            home.run("stop", "--force");
+        }
+    }
+
+    /** Felix HTTP once stopped in two threads at once, or a node waited 5 s for its port: it depended on the order of two listeners. */
+    @Test
+    void the_server_moves_to_another_port_and_stops_without_delay_or_error() throws Exception {
+        TestHome home = TestHome.make(folder, "a").get(0);
+        try {
+            for (int start = 0; start < 3; start++) {
+                int first = TestHome.freePort();
+                home.configure("org.consort.http", "port = " + first);
+                home.run("start", "--wait", "60").expect(0);
+                Await.until("ready", () -> status(first, "ready") == 200, home::log);
+
+                int second = TestHome.freePort();
+                home.configure("org.consort.http", "port = " + second);
+                Await.until("the first port closes", () -> status(first, "live") == NOBODY, home::log);
+                assertTimeout(
+                        LESS_THAN_A_TIMEOUT,
+                        () -> Await.until("the second port opens", () -> status(second, "ready") == 200, home::log));
+
+                assertTimeout(LESS_THAN_A_TIMEOUT, () -> home.run("stop")).expect(0);
+            }
+            assertFalse(home.log().contains("ERROR") || home.log().contains("has been busy"), home::log);
         } finally {
             home.run("stop", "--force");
         }

@@ -2,7 +2,6 @@ package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,7 +11,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,14 +42,12 @@ class ProcessesTest {
 
         // An editor may leave a space after the name.
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
-        home.configure("org.consort.http", "port = " + TestHome.freePort());
         home.run("status").expect(1).says("not running");
         home.run("start").expect(0).says("ACTIVE");
         home.run("status").expect(0).says(TestHome.GROUP);
         assertTrue(home.status().contains("\"healthy\":true"), home.status());
         home.run("start").expect(0).says("running already");
-        // A node once waited 5 s for its own port when it stopped.
-        assertTimeout(Duration.ofSeconds(5), () -> home.run("stop")).expect(0).says("stopped");
+        home.run("stop").expect(0).says("stopped");
         home.run("status").expect(1);
         assertFalse(Files.exists(home.folder().resolve("run/shell.sock")));
     }
