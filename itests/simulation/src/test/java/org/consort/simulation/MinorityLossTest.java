@@ -61,6 +61,12 @@ class MinorityLossTest {
         Seeds.passFresh("quorum DURABLE_MINORITY_LOSS", QuorumRuns.DURABLE_MINORITY_LOSS, count);
     }
 
+    /** A divergence log had filled the disk, so the node returned without its last view. */
+    @Test
+    void a_seed_that_failed_once_in_an_adverse_environment_passes() {
+        RingRuns.ADVERSE.pass(1_841_327_042_436_887L);
+    }
+
     static Stream<Runs> adverse() {
         return Stream.of(RingRuns.ADVERSE, QuorumRuns.ADVERSE, QuorumRuns.DURABLE_ADVERSE);
     }

@@ -58,6 +58,9 @@ final class CrashReports {
     private boolean prepared;
     private Optional<CrashReport> end = Optional.empty();
     private volatile boolean closed;
+    /** Whether the last attempt to write the last view has failed. */
+    private volatile boolean unstored;
+
     private long nextAnnouncementNanos = Long.MIN_VALUE;
     private long nextRenewalNanos = Long.MIN_VALUE;
 
@@ -257,6 +260,20 @@ final class CrashReports {
         }
     }
 
+    /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if reports would not help. */
+    String missingReports() {
+        List<String> names = local.peers.members().stream()
+                .filter(peer -> peer.refuses && !peer.crashed && peer.report == null)
+                .map(peer -> peer.id.name())
+                .sorted()
+                .toList();
+        return names.isEmpty() || local.storage.isDurable()
+                ? ""
+                : "Connections to " + String.join(", ", names)
+                        + " are refused, but no crash report has arrived. Check the firewall, or restart the node with its data directory."
+                        + " If its crash reporter could not run, CONSORT-H411 in its log says what to configure. ";
+    }
+
     // ---- while this node is a member, or about to become one
 
     /**
@@ -303,7 +320,7 @@ final class CrashReports {
         }
     }
 
-    /** At every tick of a member: renews the reporter's message now and then, since the certificate that has signed it may be replaced. */
+    /** At every tick of a member: renews the reporter's message now and then, since the certificate that has signed it may be replaced. Also writes the last view again if that has failed. */
     void renew(long nowNanos) {
         if (nowNanos >= nextRenewalNanos) {
             write();
@@ -414,8 +431,10 @@ final class CrashReports {
     private boolean store(LastView last) {
         try {
             file.write(last);
+            unstored = false;
             return true;
         } catch (IOException e) {
+            unstored = true;
             warn("the last view can't be kept in " + disk.where() + ": " + e);
         }
         if (!file.hasWritten()) {
@@ -448,6 +467,9 @@ final class CrashReports {
     private void written(Update update, boolean done) {
         if (done) {
             writing = false;
+            if (unstored) {
+                nextRenewalNanos = local.now() + RETRY_NANOS;
+            }
             recordedMissing = update.missing();
             recordedLeftOut = update.last().report().number() == number ? update.leftOut() : recordedLeftOut;
             if (changed) {

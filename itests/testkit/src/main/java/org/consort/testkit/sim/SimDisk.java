@@ -22,6 +22,9 @@ import org.consort.host.runtime.FileLostException;
  */
 final class SimDisk implements Disk {
 
+    /** Files take space in whole blocks. */
+    private static final int BLOCK_BYTES = 4096;
+
     /** A file's bytes, and how many of them are stable. */
     private static final class File {
         byte[] bytes = new byte[64];
@@ -29,6 +32,10 @@ final class SimDisk implements Disk {
         int stable;
         int lastWrite;
         boolean poisoned;
+
+        long allocatedBytes() {
+            return (length + BLOCK_BYTES - 1L) / BLOCK_BYTES * BLOCK_BYTES;
+        }
 
         void append(ByteBuffer from, int count) {
             if (bytes.length < length + count) {
@@ -80,6 +87,7 @@ final class SimDisk implements Disk {
         }
     }
 
+    /** Something else takes all but this many bytes of the disk, or all that is free. */
     void capacity(long bytes) {
         capacityBytes = bytes;
     }
@@ -88,13 +96,18 @@ final class SimDisk implements Disk {
         if (capacityBytes == Long.MAX_VALUE) {
             return capacityBytes;
         }
+        // Nothing stops a real file at the end of this disk. It fills the disk, but can't take space that others use.
+        long used = usedBytes();
+        capacityBytes = Math.max(capacityBytes, used);
+        return capacityBytes - used;
+    }
+
+    private long usedBytes() {
         long real = Stream.ofNullable(directory.toFile().listFiles())
                 .flatMap(Arrays::stream)
                 .mapToLong(java.io.File::length)
                 .sum();
-        return capacityBytes
-                - real
-                - files.values().stream().mapToLong(file -> file.length).sum();
+        return real + files.values().stream().mapToLong(File::allocatedBytes).sum();
     }
 
     void full(boolean isFull) {
@@ -247,7 +260,9 @@ final class SimDisk implements Disk {
                 file.append(bytes, random.below(bytes.remaining() + 1));
                 throw new IOException("no space left on device");
             }
-            file.append(bytes, (int) Math.max(0, Math.min(freeBytes(), bytes.remaining())));
+            long inLastBlock = file.allocatedBytes() - file.length;
+            long free = Math.min(freeBytes(), Integer.MAX_VALUE) / BLOCK_BYTES * BLOCK_BYTES;
+            file.append(bytes, (int) Math.min(inLastBlock + free, bytes.remaining()));
             if (bytes.hasRemaining()) {
                 throw new IOException("no space left on device");
             }

@@ -111,6 +111,19 @@ public final class LastViewFile {
 
     /** Writes another last view. It is stable when this returns. After an exception, {@link #delete} has to follow. */
     public void write(LastView last) throws IOException {
+        try {
+            append(last);
+        } catch (IOException e) {
+            if (!written) {
+                throw e;
+            }
+            // The earlier views are out of date. On a full disk, this one takes their space.
+            delete();
+            append(last);
+        }
+    }
+
+    private void append(LastView last) throws IOException {
         byte[] body = last.write(new FrameWriter()).toBytes();
         ByteBuffer record =
                 ByteBuffer.allocate(2 * (HEADER_BYTES + body.length)).order(ByteOrder.LITTLE_ENDIAN);
