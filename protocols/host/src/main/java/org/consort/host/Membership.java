@@ -508,7 +508,9 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
                                     .orElse(""));
         } else {
             String denial = local.merge.denial();
-            String advice = !denial.isEmpty() ? "; " + denial : isForceable ? ". " + forceAdvice() : "";
+            String advice = !denial.isEmpty()
+                    ? "; " + denial
+                    : isForceable ? ". " + local.crashReports.missingReports() + forceAdvice() : "";
             host.group().state(State.BLOCKED, stalled + (trouble.isEmpty() ? advice : ". " + trouble));
         }
     }

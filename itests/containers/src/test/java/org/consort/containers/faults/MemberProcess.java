@@ -56,6 +56,11 @@ final class MemberProcess {
         return ask("state");
     }
 
+    /** The reason for the member's state. */
+    String why() {
+        return ask("why");
+    }
+
     /** The keys of all rows that the member has. */
     Set<String> rows() {
         return Set.copyOf(List.of(ask("rows").split(" ")));

@@ -100,6 +100,7 @@ final class MemberProgram {
     private String answer(String command) throws Exception {
         return switch (command) {
             case "state" -> state();
+            case "why" -> group.why();
             case "rows" -> rows();
             case "stop writing" -> {
                 writing.acquire();

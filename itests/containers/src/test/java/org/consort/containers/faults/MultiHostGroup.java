@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.consort.containers.Await;
 
@@ -28,17 +29,17 @@ final class MultiHostGroup implements AutoCloseable {
 
     final HostNetwork network;
 
-    private final Path data;
+    private final Function<String, List<String>> options;
     private final Map<Integer, MemberProcess> members = new ConcurrentSkipListMap<>();
     /** The keys of the rows by their receipts. */
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
     private final Queue<String> contradictions = new ConcurrentLinkedQueue<>();
 
-    /** Makes the hosts, but starts no member. Members will keep their data in this folder. */
-    MultiHostGroup(int hosts, Path data) throws IOException, InterruptedException {
+    /** Makes the hosts, but starts no member. The function returns the JVM options for the member with a name. */
+    MultiHostGroup(int hosts, Function<String, List<String>> options) throws IOException, InterruptedException {
         this.network = new HostNetwork(hosts);
-        this.data = data;
+        this.options = options;
     }
 
     MemberProcess member(int host) {
@@ -61,14 +62,14 @@ final class MultiHostGroup implements AutoCloseable {
     void start(int host) throws IOException {
         Files.createDirectories(LOGS);
         List<String> command = new ArrayList<>(network.prefix(host));
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(options.apply(name(host)));
         command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Xmx256m",
                 "-Dconsort.log.level=INFO",
                 "-Dconsort.log.target=System.err",
-                "-Dconsort.data=" + data.resolve(name(host)),
                 "-cp",
                 System.getProperty("java.class.path"),
                 MemberProgram.class.getName(),
@@ -83,6 +84,11 @@ final class MultiHostGroup implements AutoCloseable {
                 host,
                 new MemberProcess(
                         new ProcessBuilder(command).redirectError(Redirect.appendTo(log)), this::acknowledged));
+    }
+
+    /** The log of all members that have run on this host. */
+    static String log(int host) throws IOException {
+        return Files.readString(LOGS.resolve(name(host) + ".log"));
     }
 
     private static String name(int host) {

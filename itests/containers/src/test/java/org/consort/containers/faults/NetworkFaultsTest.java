@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.consort.containers.Await;
 import org.junit.jupiter.api.AfterAll;
@@ -243,7 +244,7 @@ class NetworkFaultsTest {
 
     private static MultiHostGroup groupOf(int size) throws Exception {
         if (shared.isEmpty()) {
-            shared = Optional.of(new MultiHostGroup(4, data));
+            shared = Optional.of(new MultiHostGroup(4, name -> List.of("-Dconsort.data=" + data.resolve(name))));
         }
         shared.get().resize(size);
         return shared.get();

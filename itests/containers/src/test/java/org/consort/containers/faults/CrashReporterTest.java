@@ -1,0 +1,66 @@
+package org.consort.containers.faults;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.consort.containers.Await;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three hosts lose two processes by {@code kill -9}, one after the other. The last member needs a crash report to continue. */
+class CrashReporterTest {
+
+    @TempDir
+    private Path data;
+
+    @BeforeEach
+    void require_a_network() throws Exception {
+        Optional<String> obstacle = HostNetwork.obstacle();
+        assumeTrue(obstacle.isEmpty(), obstacle::orElseThrow);
+    }
+
+    @Test
+    void it_continues_without_a_data_directory() throws Exception {
+        try (MultiHostGroup group = new MultiHostGroup(3, name -> List.of())) {
+            group.resize(3);
+
+            for (int host = 1; host <= 2; host++) {
+                group.kill(host);
+                group.awaitOneGroup();
+            }
+        }
+    }
+
+    @Test
+    void it_blocks_and_says_why_if_the_crash_reporter_cannot_run() throws Exception {
+        String noFolder =
+                "-Djava.io.tmpdir=" + Files.createFile(data.resolve("file")).resolve("folder");
+        try (MultiHostGroup group =
+                new MultiHostGroup(3, name -> List.of(noFolder, "-Dconsort.data=" + data.resolve(name)))) {
+            group.resize(3);
+            group.kill(1);
+            group.awaitOneGroup();
+
+            group.kill(2);
+
+            group.awaitAllBlocked();
+            MemberProcess last = group.member(3);
+            Await.until(
+                    "the reason",
+                    () -> last.why().matches(".*n2 are refused, but no crash report.*CONSORT-H411.*"),
+                    last::why);
+            assertTrue(MultiHostGroup.log(2)
+                    .lines()
+                    .anyMatch(line ->
+                            line.matches(".*CONSORT-H411.*check java.io.tmpdir.*") && line.contains("" + data)));
+
+            group.start(2);
+            group.awaitOneGroup();
+        }
+    }
+}
