@@ -156,7 +156,7 @@ record SavedState(
             }
             return bytes;
         } catch (ExecutionException e) {
-            throw new IOException("handler of change type '" + type + "' can't return its state", e);
+            throw new IOException("handler of change type '" + type + "' can't return its state: " + e.getCause(), e);
         } catch (TimeoutException e) {
             throw new IOException(
                     "handler of change type '" + type + "' has been busy for more than " + HANDLER_SECONDS

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -117,6 +118,26 @@ class JoinerTest {
                 "one",
                 Recorder.text(ByteBuffer.wrap(
                         saved.types().get(1).state().orElseThrow().join())));
+    }
+
+    /** The host reports this reason at the sponsor and at the joiner. */
+    @Test
+    void a_snapshot_fails_with_the_reason_of_a_handler_until_that_works_again() {
+        both("one");
+        TestMember sponsor = log.get("a");
+        sponsor.handler(Recorder.LEDGER).snapshotFails = true;
+
+        var snapshot = sponsor.machine.snapshot();
+        log.settle();
+        String why = assertThrows(IOException.class, () -> snapshot.writeTo(OutputStream.nullOutputStream()))
+                .toString();
+        assertTrue(why.contains(Recorder.LEDGER) && why.contains("planted"), why);
+
+        sponsor.handler(Recorder.LEDGER).snapshotFails = false;
+        TestMember joiner = log.join("c", sponsor);
+        Recorder.registerAll(joiner);
+        log.settle();
+        assertEquals(List.of("one"), joiner.handler(Recorder.LEDGER).committed);
     }
 
     @Test

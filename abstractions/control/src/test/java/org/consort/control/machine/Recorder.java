@@ -29,6 +29,7 @@ final class Recorder implements ChangeHandler {
     final Map<Long, String> prepared = new HashMap<>();
     int overlaps;
     int prepares;
+    boolean snapshotFails;
     private final String type;
     private final String member;
 
@@ -90,6 +91,9 @@ final class Recorder implements ChangeHandler {
 
     @Override
     public ByteBuffer snapshot() {
+        if (snapshotFails) {
+            throw new IllegalStateException("planted");
+        }
         return bytes(String.join("\n", committed));
     }
 
