@@ -1,6 +1,7 @@
 package org.consort.links;
 
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.MemberId;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkPeer implements Reconnector.Owner {
 
+    private static final int MOST_REASONS = 4;
     private static final Logger LOG = LoggerFactory.getLogger(LinkPeer.class);
 
     private final MemberId id;
@@ -30,6 +32,9 @@ final class LinkPeer implements Reconnector.Owner {
     private @Nullable InboundLink inbound;
     private @Nullable OutboundLink outbound;
     private @Nullable Refusal lastRefusal;
+    /** The first few reasons why attempts have failed since the last link. Each is logged. */
+    private final Set<String> reasons = new HashSet<>();
+
     private boolean stood;
     private boolean goodbye;
     private long readsWhenSucceeded = -1;
@@ -79,6 +84,7 @@ final class LinkPeer implements Reconnector.Owner {
     void dialWith(@Nullable Reconnector wanted) {
         reconnector = wanted;
         lastRefusal = null;
+        reasons.clear();
     }
 
     /** Stops dialling, and returns the outgoing link if there is one. This peer no longer refers to it. */
@@ -100,6 +106,7 @@ final class LinkPeer implements Reconnector.Owner {
     public void up(OutboundLink link) {
         stands();
         lastRefusal = null;
+        reasons.clear();
         outbound = link;
         link.exchange().ifPresent(exchange -> exchange.stands(id));
         up.linkUp(id);
@@ -123,7 +130,8 @@ final class LinkPeer implements Reconnector.Owner {
     @Override
     public void refused(Refusal refusal, Optional<MemberId> who, String why) {
         judge(refusal, who);
-        if (refusal != lastRefusal) {
+        boolean isNew = reasons.size() < MOST_REASONS && reasons.add(why);
+        if (isNew || refusal != lastRefusal) {
             lastRefusal = refusal;
             String address = reconnector == null ? "" : reconnector.address();
             LOG.info(

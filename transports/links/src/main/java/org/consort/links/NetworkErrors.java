@@ -7,6 +7,8 @@ import java.util.Locale;
 /** Explains network exceptions. */
 public final class NetworkErrors {
 
+    private static final int MOST_CAUSES = 8;
+
     private NetworkErrors() {}
 
     /** True if the other machine answered that nothing listens on the port. Nothing weaker counts as proof. */
@@ -15,8 +17,19 @@ public final class NetworkErrors {
                 && String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("refused");
     }
 
-    /** The exception's message, or its class name if it has none. */
-    public static String describe(Throwable cause) {
+    /** The exception's message, or its class name if it has none, and what its root cause adds to that. */
+    public static String describe(Throwable failure) {
+        String message = message(failure);
+        String root = "";
+        Throwable cause = failure.getCause();
+        for (int depth = 0; cause != null && depth < MOST_CAUSES; depth++) {
+            root = cause.getMessage() == null ? root : message(cause);
+            cause = cause.getCause();
+        }
+        return message.contains(root) ? message : message + ": " + root;
+    }
+
+    private static String message(Throwable cause) {
         String message = cause.getMessage();
         if (message == null || message.isBlank()) {
             return cause.getClass().getSimpleName();

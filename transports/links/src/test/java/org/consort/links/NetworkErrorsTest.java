@@ -18,4 +18,15 @@ class NetworkErrorsTest {
         assertEquals(
                 "no connection to /10.0.0.1:7800", NetworkErrors.describe(new IOException("null: /10.0.0.1:7800")));
     }
+
+    @Test
+    void the_root_cause_is_named_once() {
+        IOException root = new IOException("Too many open files");
+        assertEquals(
+                "no channel: Too many open files",
+                NetworkErrors.describe(new IOException("no channel", new IllegalStateException("wrapper", root))));
+        assertEquals(
+                "Too many open files: /10.0.0.1",
+                NetworkErrors.describe(new IOException("Too many open files: /10.0.0.1", root)));
+    }
 }
