@@ -123,8 +123,11 @@ public final class Server {
     /** Closes the server, and then the services that it used. */
     @Deactivate
     public void close() throws IOException {
-        servlet.close();
-        listener.close();
-        registrations.forEach(ServiceRegistration::unregister);
+        try {
+            servlet.close();
+            listener.close();
+        } finally {
+            registrations.forEach(ServiceRegistration::unregister);
+        }
     }
 }

@@ -1,10 +1,7 @@
 package org.consort.http;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -12,7 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
+import org.consort.spi.PrivateFile;
 
 /**
  * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all rights. Only their digests are kept in
@@ -21,12 +18,6 @@ import java.util.Set;
 final class TokenFile {
 
     private static final int LEAST_CHARACTERS = 32;
-    private static final long FILE_LIMIT_BYTES = 64 << 10;
-    private static final Set<PosixFilePermission> OTHERS = Set.of(
-            PosixFilePermission.GROUP_READ,
-            PosixFilePermission.GROUP_WRITE,
-            PosixFilePermission.OTHERS_READ,
-            PosixFilePermission.OTHERS_WRITE);
 
     private final List<Token> tokens = new ArrayList<>();
 
@@ -41,29 +32,22 @@ final class TokenFile {
      * @throws IllegalArgumentException if it does not exist, other users can read it, or a line is invalid; the message contains no token
      */
     static TokenFile read(Path file) {
+        List<String> lines;
         try {
-            if (Files.size(file) > FILE_LIMIT_BYTES) {
-                throw refused(file, "has more than " + FILE_LIMIT_BYTES + " bytes: is it the right file?");
-            }
-            if (Files.getFileStore(file).supportsFileAttributeView("posix")
-                    && Files.getPosixFilePermissions(file).stream().anyMatch(OTHERS::contains)) {
-                throw refused(file, "can be read or changed by others: chmod 600 it");
-            }
-            TokenFile read = new TokenFile();
-            List<String> lines =
-                    Files.readString(file).replaceFirst("^\ufeff", "").lines().toList();
-            for (int i = 0; i < lines.size(); i++) {
-                if (!lines.get(i).isBlank() && !lines.get(i).trim().startsWith("#")) {
-                    read.take(lines.get(i), file, i + 1);
-                }
-            }
-            if (read.tokens.isEmpty()) {
-                throw refused(file, "has no line NAME = TOKEN");
-            }
-            return read;
-        } catch (IOException e) {
-            throw refused(file, "can't be read: " + e);
+            lines = PrivateFile.read(file).lines().toList();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("org.consort.http: 'credentials': " + e.getMessage(), e);
         }
+        TokenFile read = new TokenFile();
+        for (int i = 0; i < lines.size(); i++) {
+            if (!lines.get(i).isBlank() && !lines.get(i).trim().startsWith("#")) {
+                read.take(lines.get(i), file, i + 1);
+            }
+        }
+        if (read.tokens.isEmpty()) {
+            throw refused(file, "has no line NAME = TOKEN");
+        }
+        return read;
     }
 
     private void take(String line, Path file, int number) {
