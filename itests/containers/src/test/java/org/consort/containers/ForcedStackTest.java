@@ -60,7 +60,10 @@ class ForcedStackTest {
         TestHome b = homes.get(1);
         TestHome c = homes.get(2);
         a.run("shell", "submit before").expect(0);
-        c.run("shell", "stack set quorum --force --yes").expect(1).says("not wedged");
+        c.run("shell", "stack set quorum --force --yes")
+                .expect(1)
+                .says("not wedged")
+                .says("--insist");
         signal("STOP", a);
         signal("STOP", b);
         Await.until("it says that it is blocked", () -> state(c).contains("BLOCKED"), c::log);

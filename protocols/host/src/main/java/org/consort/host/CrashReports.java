@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
@@ -260,18 +261,19 @@ final class CrashReports {
         }
     }
 
-    /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if reports would not help. */
+    /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if there are none, or if the log is on disk. */
     String missingReports() {
-        List<String> names = local.peers.members().stream()
+        String names = local.peers.members().stream()
                 .filter(peer -> peer.refuses && !peer.crashed && peer.report == null)
                 .map(peer -> peer.id.name())
                 .sorted()
-                .toList();
+                .collect(Collectors.joining(", "));
         return names.isEmpty() || local.storage.isDurable()
                 ? ""
-                : "Connections to " + String.join(", ", names)
-                        + " are refused, but no crash report has arrived. Check the firewall, or restart the node with its data directory."
-                        + " If its crash reporter could not run, CONSORT-H411 in its log says what to configure. ";
+                : "Connections to " + names
+                        + " are refused, but no crash report has arrived. Keep this node running. Check the firewall, or start "
+                        + names
+                        + " again with the same data directory. If no crash reporter could run there, CONSORT-H411 in that log says what to configure. ";
     }
 
     // ---- while this node is a member, or about to become one
@@ -384,7 +386,7 @@ final class CrashReports {
             byte[] content = report.write(new FrameWriter()).toBytes();
             message = local.paths.main().channel.crashReport(content).orElse(message);
         } catch (IllegalStateException e) {
-            warn("its crash report can't be signed: " + e.getMessage());
+            warnOnce("its crash report can't be signed: " + e.getMessage());
         }
         return new Update(
                 Set.copyOf(leftOut),
@@ -416,10 +418,10 @@ final class CrashReports {
             }
         } catch (IOException e) {
             // The next reporter will send this one.
-            warn("its crash can't be reported: " + e.getMessage());
+            warnOnce("its crash can't be reported: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             reporter.remove(key());
-            warn("its crash can't be reported: " + e.getMessage());
+            warnOnce("its crash can't be reported: " + e.getMessage());
         }
     }
 
@@ -434,8 +436,10 @@ final class CrashReports {
             unstored = false;
             return true;
         } catch (IOException e) {
+            if (!unstored) {
+                warn("the last view can't be kept in " + disk.where() + ": " + e);
+            }
             unstored = true;
-            warn("the last view can't be kept in " + disk.where() + ": " + e);
         }
         if (!file.hasWritten()) {
             return true;
@@ -454,14 +458,18 @@ final class CrashReports {
         }
     }
 
-    private void warn(String why) {
+    private void warnOnce(String why) {
         if (!warned) {
             warned = true;
-            LOG.warn(
-                    "CONSORT-H411 group={} {}. If this node crashes, half of the members or fewer can't continue without it",
-                    local.name(),
-                    why);
+            warn(why);
         }
+    }
+
+    private void warn(String why) {
+        LOG.warn(
+                "CONSORT-H411 group={} {}. If this node crashes, half of the members or fewer can't continue without it",
+                local.name(),
+                why);
     }
 
     private void written(Update update, boolean done) {

@@ -257,8 +257,10 @@ final class ForcedStackChange {
             if (offer.wedged().isEmpty() && !now.insists) {
                 finish(
                         now,
-                        new StackOutcome.Refused("the protocol is not wedged: it still orders at "
-                                + each.getKey().name() + ". Change the stack without force, or insist"));
+                        new StackOutcome.Refused(
+                                "the protocol is not wedged: it still orders at "
+                                        + each.getKey().name()
+                                        + ". Change the stack without force, or add --insist (in Java, Force.EVEN_IF_ORDERING), which loses what only unreachable members have"));
                 return;
             }
             if (!offer.clash().isEmpty()) {

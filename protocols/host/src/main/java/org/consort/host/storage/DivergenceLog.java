@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.consort.View;
 import org.consort.host.runtime.DataDirectory;
-import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.runtime.PrivateDirectory;
 import org.consort.host.wire.FrameWriter;
 import org.consort.spi.protocol.Block;
@@ -38,7 +38,7 @@ public final class DivergenceLog {
 
     private final String group;
     private final DataDirectory directory;
-    private final TaskExecutor executor;
+    private final Executor executor;
     private final AtomicLong queuedBytes = new AtomicLong();
     private @Nullable Recording recording;
 
@@ -63,7 +63,7 @@ public final class DivergenceLog {
         }
     }
 
-    public DivergenceLog(String group, DataDirectory directory, TaskExecutor executor) {
+    public DivergenceLog(String group, DataDirectory directory, Executor executor) {
         this.group = group;
         this.directory = directory;
         this.executor = executor;

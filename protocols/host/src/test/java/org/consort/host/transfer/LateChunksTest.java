@@ -47,6 +47,23 @@ class LateChunksTest {
         assertEquals(List.of(), behind);
     }
 
+    @Test
+    void a_credit_counts_although_the_sponsor_has_gone_back_to_repeat_chunks() throws IOException {
+        ChunkSender out = sponsor();
+        Spool snapshot = new Spool(new DataDirectory(folder));
+        snapshot.write(new byte[1000], 0, 1000);
+        out.spooled(snapshot);
+        out.pump();
+        toJoiner.clear();
+
+        out.credit(new Credit(0, 1, 0));
+        out.credit(new Credit(1000, 1, 0));
+        out.pump();
+
+        assertEquals(1000, out.confirmed());
+        assertEquals(0, toJoiner.size(), "confirmed chunks are sent again");
+    }
+
     /** How many bytes the joiner is behind after 200 ticks in which all that is sent arrives. */
     private long lagAfter(int bytes, int burst, int inTime) throws IOException {
         ChunkSender out = sponsor();
