@@ -168,9 +168,19 @@ class HttpTest {
         assertEquals(true, isDenied("w", "PUT", "/stack", quorum));
         assertEquals(false, isDenied("", "PUT", "/stack", quorum));
 
-        assertTrue(homes.get(0).log().contains("user=ann PUT " + GROUPS + "/stack status=200"), homes.get(0)::log);
+        assertEquals(true, isDenied("w", "POST", "/changes", "{}"));
+        assertEquals(false, isDenied("", "POST", "/jobs", "{\"command\": [\"true\"]}"));
+        assertEquals(200, status(new Curl("PUT", servers.get(0) + GROUPS + "/stack", "{\"protocol\": \"ring\"}")));
+
+        for (String line : List.of(
+                "denied client=127.0.0.1 user=prometheus GET " + GROUPS + "/tables/stock/rows status=403",
+                "client=127.0.0.1 user=ann PUT " + GROUPS + "/stack status=200",
+                "client=127.0.0.1 user=ann POST " + GROUPS + "/jobs status=200",
+                "client=127.0.0.1 user=none PUT " + GROUPS + "/stack status=200")) {
+            Await.until(line, () -> homes.get(0).log().contains(line), homes.get(0)::log);
+        }
         String metrics = ask(new Curl("GET", servers.get(0) + "/metrics", ""));
-        assertTrue(metrics.contains("consort_http_denied_requests_total 9.0"), metrics);
+        assertTrue(metrics.contains("consort_http_denied_requests_total 10.0"), metrics);
     }
 
     private boolean isDenied(String role, String method, String path, String body) throws Exception {
@@ -206,8 +216,10 @@ class HttpTest {
         ask(new Curl("PUT", server + GROUPS + "/tables/stock", ""));
         ask(new Curl("PUT", server + GROUPS + "/tables/stock/row?key=chairs", "twelve"));
         ask(new Curl("PUT", server + GROUPS + "/memory/board", "{\"sizeBytes\": 4096}"));
-        ask(new Curl("POST", server + GROUPS + "/jobs", "{\"id\": \"first\", \"command\": [\"true\"]}"));
-        ask(new Curl("GET", server + GROUPS + "/jobs/first?waitMillis=20000", ""));
+        String job = "{\"id\": \"first\", \"command\": [\"true\"]}";
+        assertEquals(200, status(new Curl("POST", server + GROUPS + "/jobs", job, "any:" + PASSWORD)));
+        assertEquals(
+                200, status(new Curl("GET", server + GROUPS + "/jobs/first?waitMillis=20000", "", "any:" + PASSWORD)));
         submit(0, "begin", "begin");
         String before = state(server);
 
@@ -256,7 +268,8 @@ class HttpTest {
                 "/agreements",
                 "/jobs",
                 "/jobs?finished=true")) {
-            all.append(ask(new Curl("GET", server + GROUPS + path, ""))).append('\n');
+            all.append(ask(new Curl("GET", server + GROUPS + path, "", "any:" + PASSWORD)))
+                    .append('\n');
         }
         return all.append(ask(new Curl("GET", server + GROUPS + "/memory/board?offset=0&length=4096", ""))
                         .replaceAll("\"receipt\":\\{[^}]*}", ""))

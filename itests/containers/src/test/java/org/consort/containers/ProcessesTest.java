@@ -227,6 +227,17 @@ class ProcessesTest {
     }
 
     @Test
+    void status_says_that_a_scheduler_runs_no_jobs_in_an_unprotected_group() throws Exception {
+        TestHome home = make("a").get(0);
+        home.run("start").expect(0);
+
+        home.configure("org.consort.scheduler-" + TestHome.GROUP, "group = " + TestHome.GROUP, "slots = 1");
+
+        Await.until("the refusal", () -> home.run("status").output().contains("runs no jobs here"), home::log);
+        home.run("status").expect(2).says("set 'unprotected = true'");
+    }
+
+    @Test
     void protection_is_not_removed_without_a_token() throws Exception {
         TestHome home = create("a").get(0);
         int port = TestHome.freePort();

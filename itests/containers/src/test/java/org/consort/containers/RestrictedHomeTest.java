@@ -100,6 +100,9 @@ class RestrictedHomeTest {
             as(user(SOMEBODY), command).expect(1).says("can have secrets");
             as(user(NOBODY), command).expect(0).says("confidential");
         }
+        as(user(SOMEBODY), "dist/bin/consort job list --at 127.0.0.1:" + port)
+                .expect(1)
+                .says("can have secrets");
         for (String own : List.of("log", "data")) {
             as(user(SOMEBODY), "ls größe/" + own).says("Permission denied");
         }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three hosts lose two processes by {@code kill -9}, one after the other. The last member needs a crash report to continue. */
+/** Processes on separate hosts end by {@code kill -9}. The last member needs a crash report to continue. */
 class CrashReporterTest {
 
     @TempDir
@@ -25,7 +25,7 @@ class CrashReporterTest {
     }
 
     @Test
-    void it_continues_without_a_data_directory() throws Exception {
+    void the_last_member_continues_without_a_data_directory() throws Exception {
         try (MultiHostGroup group = new MultiHostGroup(3, name -> List.of())) {
             group.resize(3);
 
@@ -37,7 +37,7 @@ class CrashReporterTest {
     }
 
     @Test
-    void it_blocks_and_says_why_if_the_crash_reporter_cannot_run() throws Exception {
+    void the_last_member_blocks_and_says_why_if_the_crash_reporter_cannot_run() throws Exception {
         String noFolder =
                 "-Djava.io.tmpdir=" + Files.createFile(data.resolve("file")).resolve("folder");
         try (MultiHostGroup group =
@@ -60,6 +60,25 @@ class CrashReporterTest {
                             line.matches(".*CONSORT-H411.*check java.io.tmpdir.*") && line.contains("" + data)));
 
             group.start(2);
+            group.awaitOneGroup();
+        }
+    }
+
+    /** A service manager starts the node again at once. The reporter must hold neither its port nor its data directory. */
+    @Test
+    void a_reporter_that_reaches_nobody_does_not_keep_its_node_from_starting() throws Exception {
+        try (MultiHostGroup group = new MultiHostGroup(2, name -> List.of("-Dconsort.data=" + data.resolve(name)))) {
+            group.resize(2);
+            ProcessHandle reporter = group.member(2).reporter();
+            group.network.disconnect(2);
+            group.kill(2);
+
+            group.start(2);
+
+            MemberProcess restarted = group.member(2);
+            Await.until("it looks for the group", () -> restarted.why().contains("no member found"), restarted::why);
+            assertTrue(reporter.isAlive());
+            group.network.connect(2);
             group.awaitOneGroup();
         }
     }

@@ -61,6 +61,11 @@ final class MemberProcess {
         return ask("why");
     }
 
+    /** The member's crash reporter. */
+    ProcessHandle reporter() {
+        return process.children().findFirst().orElseThrow();
+    }
+
     /** The keys of all rows that the member has. */
     Set<String> rows() {
         return Set.copyOf(List.of(ask("rows").split(" ")));

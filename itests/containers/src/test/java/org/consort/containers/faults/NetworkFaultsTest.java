@@ -25,6 +25,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class NetworkFaultsTest {
 
+    /** What fails: a process by {@code kill -9}, or its machine. */
+    enum Failure {
+        PROCESS,
+        MACHINE
+    }
+
     @TempDir
     private static Path data;
 
@@ -60,8 +66,8 @@ class NetworkFaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1", "150, 2", "400, 3", "1000, 4"})
-    void an_even_split_heals_although_a_machine_fails_meanwhile(int millis, int failing) throws Exception {
+    @CsvSource({"0, 1, MACHINE", "50, 1, PROCESS", "150, 2, MACHINE", "400, 3, PROCESS", "1000, 4, MACHINE"})
+    void an_even_split_heals_although_a_member_fails_meanwhile(int millis, int failing, Failure what) throws Exception {
         MultiHostGroup group = groupOf(4);
         group.network.moveToOtherSwitch(3);
         group.network.moveToOtherSwitch(4);
@@ -70,7 +76,7 @@ class NetworkFaultsTest {
         group.network.connect(3);
         group.network.connect(4);
 
-        continuesWithoutOne(group, millis, failing);
+        continuesWithoutOne(group, millis, failing, what);
     }
 
     @Test
@@ -83,14 +89,14 @@ class NetworkFaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 3", "150, 2", "1000, 1"})
-    void a_group_continues_after_its_switch_restarts_although_a_machine_fails_then(int millis, int failing)
+    @CsvSource({"0, 3, MACHINE", "50, 1, PROCESS", "150, 2, MACHINE", "1000, 1, MACHINE"})
+    void a_group_continues_after_its_switch_restarts_although_a_member_fails_then(int millis, int failing, Failure what)
             throws Exception {
         MultiHostGroup group = groupOf(3);
 
         restartSwitch(group);
 
-        continuesWithoutOne(group, millis, failing);
+        continuesWithoutOne(group, millis, failing, what);
     }
 
     private static void restartSwitch(MultiHostGroup group) throws Exception {
@@ -103,11 +109,18 @@ class NetworkFaultsTest {
         }
     }
 
-    private static void continuesWithoutOne(MultiHostGroup group, int millis, int failing) throws Exception {
+    private static void continuesWithoutOne(MultiHostGroup group, int millis, int failing, Failure what)
+            throws Exception {
         pass(Duration.ofMillis(millis));
-        group.powerOff(failing);
-        group.awaitOneGroup();
-        group.powerOn(failing);
+        if (what == Failure.PROCESS) {
+            group.kill(failing);
+            group.awaitOneGroup();
+            group.start(failing);
+        } else {
+            group.powerOff(failing);
+            group.awaitOneGroup();
+            group.powerOn(failing);
+        }
         group.awaitOneGroup();
     }
 
@@ -130,10 +143,15 @@ class NetworkFaultsTest {
     void a_member_reconnects_after_it_had_no_file_descriptors_left() throws Exception {
         MultiHostGroup group = groupOf(2);
         group.member(1).useAllDescriptors();
-        group.network.disconnect(1);
-        pass(CUT);
-        group.network.connect(1);
-        pass(CUT);
+        int before = MultiHostGroup.log(1).length();
+        group.network.rejectConnectionsTo(2);
+        Await.until(
+                "a failed attempt to connect is reported",
+                () -> MultiHostGroup.log(1)
+                        .substring(before)
+                        .matches("(?s).*cannot be reached[^\\n]*Too many open files.*"),
+                group.member(1)::why);
+        group.network.allowAll(2);
 
         group.member(1).freeDescriptors();
 
