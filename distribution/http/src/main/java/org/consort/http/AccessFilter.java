@@ -101,12 +101,12 @@ final class AccessFilter implements Preprocessor {
             }
             return request;
         }
+        // Servlets and the audit log get it from 'getRemoteUser'.
+        request.setAttribute(ServletContextHelper.REMOTE_USER, client.get().name());
         Role role = client.get().role();
         if (role == Role.READ && !READING.contains(request.getMethod())) {
             throw lacks(Role.WRITE);
         }
-        // Servlets get it from 'getRemoteUser'.
-        request.setAttribute(ServletContextHelper.REMOTE_USER, client.get().name());
         return new HttpServletRequestWrapper(request) {
             @Override
             public boolean isUserInRole(String name) {

@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.ServerConnector;
 import org.slf4j.Logger;
@@ -38,13 +40,16 @@ final class ConnectionLimit implements ConnectorFactory {
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final int most;
+    private final HttpConfiguration.Customizer gate;
     /** Connections that have not passed the access check yet, by the client's address. */
     private final Map<SocketAddress, Connection> unchecked = new ConcurrentHashMap<>();
 
     private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
-    ConnectionLimit(int most) {
+    /** @param gate sees each request before Felix HTTP does */
+    ConnectionLimit(int most, HttpConfiguration.Customizer gate) {
         this.most = most;
+        this.gate = gate;
     }
 
     /** As many connections as the heap allows, and on Linux at most half of the file descriptors. */
@@ -73,6 +78,10 @@ final class ConnectionLimit implements ConnectorFactory {
             }
         };
         limit.setEndPointIdleTimeout(IDLE_MILLIS);
+        connector
+                .getConnectionFactory(HttpConnectionFactory.class)
+                .getHttpConfiguration()
+                .addCustomizer(gate);
         connector.getSelectorManager().addEventListener(limit);
         connector.addEventListener(new Connection.Listener() {
             @Override

@@ -101,7 +101,10 @@ final class Exchange {
     private void sendKnown(PendingBody pending, @Nullable ApiResponse known, @Nullable Throwable failure) {
         if (client.isClosed()) {
             pending.giveUp().run();
-            end();
+            // It may have closed only its output, and must not read an empty response with status 200.
+            send(Refusals.unknown("the client closed its side of the connection, so the server gave up the request")
+                    .header("Connection", "close")
+                    .response());
         } else {
             send(known != null ? known : Problem.of(failure).response());
         }

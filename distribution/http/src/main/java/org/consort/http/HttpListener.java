@@ -6,14 +6,18 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Hashtable;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.Request;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
-import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationException;
 import org.osgi.service.cm.ManagedService;
@@ -24,13 +28,13 @@ import org.slf4j.LoggerFactory;
  * Has Felix HTTP listen at an address. Felix HTTP opens its port when it gets a configuration ({@code org.apache.felix.http.require.config} is set in
  * {@code container.properties}), and closes it when that is deleted.
  */
-final class HttpListener {
+final class HttpListener implements HttpConfiguration.Customizer {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
     private static final String PID = "org.apache.felix.http";
     private static final String HOST = "org.apache.felix.http.host";
     private static final String PORT = "org.osgi.service.http.port";
-    private static final long UPDATE_SECONDS = 5;
+    private static final long START_SECONDS = 5;
 
     /** Event streams send something at least every ten seconds. */
     private static final long IDLE_MILLIS = 30_000;
@@ -44,6 +48,9 @@ final class HttpListener {
     private final BundleContext bundles;
     private final ConfigurationAdmin configurations;
     private final ManagedService server;
+    private final CountDownLatch started = new CountDownLatch(1);
+    private Optional<ServiceRegistration<?>> marker = Optional.empty();
+    private volatile boolean closing;
 
     /** @param server the service through which Felix HTTP gets its configuration */
     HttpListener(BundleContext bundles, ConfigurationAdmin configurations, ManagedService server) {
@@ -61,6 +68,21 @@ final class HttpListener {
         closeStartupServer();
         refuseIfTaken(settings);
         configurations.getConfiguration(PID, "?").update(new Hashtable<>(felix(settings)));
+        // Felix Config Admin calls managed services in order, so it calls a new one when Felix HTTP has started.
+        marker = Optional.of(bundles.registerService(
+                ManagedService.class,
+                none -> started.countDown(),
+                new Hashtable<>(Map.of(Constants.SERVICE_PID, HttpListener.class.getName()))));
+    }
+
+    /** Refuses requests while Felix HTTP starts or stops. Its port is open then, and it would answer with status 404. */
+    @Override
+    public Request customize(Request request, HttpFields.Mutable responseHeaders) {
+        if (closing || started.getCount() > 0) {
+            throw new HttpException.RuntimeException(
+                    Problem.UNAVAILABLE, "the server is starting or stopping: try again");
+        }
+        return request;
     }
 
     /** Closes the launcher's startup server, which has answered probes at the address until now. */
@@ -111,38 +133,28 @@ final class HttpListener {
                 0L);
     }
 
-    /** Closes the server if it is open, and deletes a configuration that a killed process has left behind. The port is free when this returns. */
+    /** Closes the server that {@link #open} has opened. The port is free when this returns. */
     void close() throws IOException {
-        Configuration configuration = configurations.getConfiguration(PID, "?");
-        if (configuration.getProperties() == null) {
-            return;
-        }
+        closing = true;
         // Felix HTTP must not start or stop in two threads at once. Config Admin reports the deletion in its own
         // thread, perhaps while the bundle of Felix HTTP stops, so nothing may be left to do by then.
-        awaitPendingUpdates();
+        awaitStart();
+        marker.ifPresent(ServiceRegistration::unregister);
         try {
             server.updated(null);
         } catch (ConfigurationException e) {
             throw new IllegalStateException("org.consort.http: the server can't be closed: " + e.getMessage(), e);
         }
-        configuration.delete();
+        configurations.getConfiguration(PID, "?").delete();
     }
 
-    /** Felix Config Admin calls managed services in order, so it calls a new one after all earlier updates. */
-    private void awaitPendingUpdates() {
-        CountDownLatch called = new CountDownLatch(1);
-        ServiceRegistration<ManagedService> marker = bundles.registerService(
-                ManagedService.class,
-                none -> called.countDown(),
-                new Hashtable<>(Map.of(Constants.SERVICE_PID, HttpListener.class.getName())));
+    private void awaitStart() {
         try {
-            if (!called.await(UPDATE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("Config Admin has been busy for {} s; the HTTP server is closed anyway", UPDATE_SECONDS);
+            if (!started.await(START_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the HTTP server has not started within {} s; it is closed anyway", START_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            marker.unregister();
         }
     }
 }

@@ -64,6 +64,11 @@ record HttpSettings(
                 own.put(name, String.valueOf(value).trim());
             }
         });
+        if (configuration.containsKey("credentials") && !own.containsKey("credentials")) {
+            throw new IllegalArgumentException(
+                    OWNER
+                            + ": 'credentials' is empty, perhaps because it names a variable that is not set. Set it to the file of tokens");
+        }
         Settings given = new Settings(OWNER, own).allow(KNOWN);
         HttpSettings settings = new HttpSettings(
                 given.text("host", "127.0.0.1"),

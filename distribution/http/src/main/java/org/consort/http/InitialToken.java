@@ -1,6 +1,8 @@
 package org.consort.http;
 
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -44,7 +46,7 @@ final class InitialToken {
                 .getBytes(StandardCharsets.US_ASCII);
         try (var out = Files.newByteChannel(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownersAlone(file))) {
-            out.write(java.nio.ByteBuffer.wrap(line));
+            writeOrDelete(out, line, file);
             LOG.info("credentials={} made with a random token: browsers take it as the password of any user", file);
         } catch (FileAlreadyExistsException e) {
             // Written by the user, or created at an earlier start.
@@ -54,6 +56,16 @@ final class InitialToken {
                     "org.consort.http: the file of credentials " + file + " is not there and can't be made: " + e, e);
         }
         return file;
+    }
+
+    /** On a full disk, an empty file would stay, and the next start would refuse it. */
+    private static void writeOrDelete(WritableByteChannel out, byte[] line, Path file) throws IOException {
+        try {
+            Channels.newOutputStream(out).write(line);
+        } catch (IOException e) {
+            Files.delete(file);
+            throw e;
+        }
     }
 
     private static FileAttribute<?>[] ownersAlone(Path file) throws IOException {

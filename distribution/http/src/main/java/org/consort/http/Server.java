@@ -57,7 +57,8 @@ public final class Server {
             @Reference(target = "(service.pid=org.apache.felix.http)") ManagedService felix,
             Map<String, Object> configuration) {
         this.settings = HttpSettings.of(configuration);
-        this.connections = new ConnectionLimit(settings.bounds().connections());
+        this.listener = new HttpListener(bundles, configurations, felix);
+        this.connections = new ConnectionLimit(settings.bounds().connections(), listener);
         this.filter = new AccessFilter(
                 settings,
                 TokenFile.read(InitialToken.in(InitialToken.place(settings, bundles))),
@@ -65,7 +66,6 @@ public final class Server {
                 connections::admitted);
         this.servlet = new ApiServlet(settings.bounds(), audit);
         this.bundles = bundles;
-        this.listener = new HttpListener(bundles, configurations, felix);
     }
 
     /** Adds a group. */
@@ -97,7 +97,6 @@ public final class Server {
      */
     @Activate
     public void open() throws IOException {
-        listener.close();
         registrations.add(bundles.registerService(Preprocessor.class, filter, new Hashtable<>()));
         registrations.add(bundles.registerService(ConnectorFactory.class, connections, new Hashtable<>()));
         registrations.add(bundles.registerService(

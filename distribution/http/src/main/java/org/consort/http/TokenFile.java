@@ -1,7 +1,10 @@
 package org.consort.http;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -9,7 +12,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.consort.spi.PrivateFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all rights. Only their digests are kept in
@@ -17,40 +23,89 @@ import org.consort.spi.PrivateFile;
  */
 final class TokenFile {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
     private static final int LEAST_CHARACTERS = 32;
 
-    private final List<Token> tokens = new ArrayList<>();
+    private final Path file;
+    private volatile Content content;
+
+    /**
+     * What the file contained.
+     *
+     * @param version changes whenever the file does; empty if it could not be read
+     */
+    private record Content(String version, List<Token> tokens) {}
 
     private record Token(Client client, byte[] digest) {}
 
     /** Who shows a token, and what it may do. */
     record Client(String name, Role role) {}
 
+    private TokenFile(Path file) {
+        this.file = file;
+        this.content = new Content(version(file), parse(file));
+    }
+
     /**
-     * Reads a file.
+     * Reads a file. It is read again whenever it has changed.
      *
      * @throws IllegalArgumentException if it does not exist, other users can read it, or a line is invalid; the message contains no token
      */
     static TokenFile read(Path file) {
+        return new TokenFile(file);
+    }
+
+    /** The current tokens. An invalid file has none: the change may have been meant to revoke one. */
+    private List<Token> tokens() {
+        Content last = content;
+        String version = version(file);
+        if (!version.isEmpty() && version.equals(last.version())) {
+            return last.tokens();
+        }
+        Content next;
+        try {
+            next = new Content(version, parse(file));
+        } catch (IllegalArgumentException e) {
+            if (!last.tokens().isEmpty()) {
+                LOG.error("{}. No token is accepted until that is corrected", e.getMessage());
+            }
+            next = new Content("", List.of());
+        }
+        content = next;
+        return next.tokens();
+    }
+
+    private static String version(Path file) {
+        try {
+            BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
+            return now.fileKey() + " " + now.size() + " "
+                    + now.lastModifiedTime().to(TimeUnit.NANOSECONDS);
+        } catch (IOException e) {
+            // Reading the file reports the reason.
+            return "";
+        }
+    }
+
+    private static List<Token> parse(Path file) {
         List<String> lines;
         try {
             lines = PrivateFile.read(file).lines().toList();
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("org.consort.http: 'credentials': " + e.getMessage(), e);
         }
-        TokenFile read = new TokenFile();
+        List<Token> tokens = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isBlank() && !lines.get(i).trim().startsWith("#")) {
-                read.take(lines.get(i), file, i + 1);
+                tokens.add(token(lines.get(i), file, i + 1));
             }
         }
-        if (read.tokens.isEmpty()) {
+        if (tokens.isEmpty()) {
             throw refused(file, "has no line NAME = TOKEN");
         }
-        return read;
+        return tokens;
     }
 
-    private void take(String line, Path file, int number) {
+    private static Token token(String line, Path file, int number) {
         int at = line.indexOf('=');
         String token = line.substring(at + 1).trim();
         if (at < 1 || token.length() < LEAST_CHARACTERS) {
@@ -59,7 +114,7 @@ final class TokenFile {
                     "has a line " + number + " that is not NAME = TOKEN with a token of " + LEAST_CHARACTERS
                             + " characters at least: 'openssl rand -hex 32' makes one");
         }
-        tokens.add(new Token(client(line.substring(0, at).trim(), file, number), digest(token)));
+        return new Token(client(line.substring(0, at).trim(), file, number), digest(token));
     }
 
     private static Client client(String name, Path file, int number) {
@@ -101,7 +156,7 @@ final class TokenFile {
     /** Compares digests, so that the time it takes reveals nothing about a token. */
     private Optional<Client> of(String shown) {
         byte[] digest = digest(shown);
-        return tokens.stream()
+        return tokens().stream()
                 .filter(token -> MessageDigest.isEqual(token.digest(), digest))
                 .map(Token::client)
                 .findFirst();

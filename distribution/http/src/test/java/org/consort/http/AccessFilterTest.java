@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,6 +141,31 @@ class AccessFilterTest {
     }
 
     @Test
+    void a_change_of_the_file_applies_to_the_next_request() throws Exception {
+        Path file = credentials("rw-------", "ann = " + TOKEN);
+        AccessFilter filter = open(Map.of("credentials", file.toString()));
+        Map<String, String> old = Map.of("Host", "here", "Authorization", "Bearer " + TOKEN);
+        Map<String, String> next = Map.of("Host", "here", "Authorization", "Bearer new" + TOKEN);
+        assertEquals(PASSED, ask(filter, "GET", old));
+
+        credentials("rw-r--r--", "ann = new" + TOKEN);
+        assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", old));
+        assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", next));
+
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", old));
+        assertEquals(PASSED, ask(filter, "GET", next));
+
+        Files.delete(file);
+        assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", next));
+    }
+
+    @Test
+    void empty_credentials_do_not_switch_the_check_off() {
+        assertRefused("'credentials' is empty", Map.of("credentials", " "));
+    }
+
+    @Test
     void a_token_has_the_rights_of_its_role() throws Exception {
         Map<String, String> shown = Map.of("Host", "localhost", "Authorization", "Bearer " + TOKEN);
         for (String role : new String[] {"", ":operate", ": write", ":read"}) {
@@ -161,7 +187,7 @@ class AccessFilterTest {
                                                                     .trim())),
                     roles);
         }
-        assertEquals(List.of("ann", "ann", "ann", "ann", "ann", "ann", "ann"), users);
+        assertEquals(Collections.nCopies(8, "ann"), users);
 
         Path misspelt = credentials("rw-------", "ann:raed = " + TOKEN);
         assertSays(

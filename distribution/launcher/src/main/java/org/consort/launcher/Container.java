@@ -37,8 +37,7 @@ final class Container {
                 .orElseThrow(() -> new IllegalStateException("no OSGi framework in " + home.base() + "/lib"))
                 .newFramework(settings);
         init(framework);
-        ConfigurationCache.dropCopiesOfFiles(
-                Path.of(framework.getBundleContext().getProperty(Constants.FRAMEWORK_STORAGE)));
+        ConfigurationCache.dropDerived(Path.of(framework.getBundleContext().getProperty(Constants.FRAMEWORK_STORAGE)));
         writePid();
         answerProbes(framework.getBundleContext());
         new LogBridge(framework.getBundleContext()).open();

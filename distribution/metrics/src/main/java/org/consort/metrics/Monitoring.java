@@ -109,7 +109,7 @@ public final class Monitoring {
             Configuration[] found = configurations.listConfigurations("(service.factoryPid=org.consort.group)");
             Set<String> names = new TreeSet<>();
             for (Configuration each : found == null ? new Configuration[0] : found) {
-                names.add(String.valueOf(each.getProperties().get("name")));
+                names.add(String.valueOf(each.getProperties().get("name")).trim());
             }
             return names;
         } catch (IOException | InvalidSyntaxException e) {

@@ -2,6 +2,7 @@ package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,6 +50,8 @@ class ProbeTest {
         TestHome home = TestHome.make(folder, "a").get(0);
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
+        // An editor may leave a space after the name.
+        home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
         try {
             home.run("start", "--wait", "0");
             Await.until("an answer", () -> status(port, "live") == 200, home::log);
@@ -83,14 +86,43 @@ class ProbeTest {
 
                 int second = TestHome.freePort();
                 home.configure("org.consort.http", "port = " + second);
-                Await.until("the first port closes", () -> status(first, "live") == NOBODY, home::log);
+                Await.until("the first port closes", () -> statusUnlessMissing(first) == NOBODY, home::log);
                 assertTimeout(
                         LESS_THAN_A_TIMEOUT,
-                        () -> Await.until("the second port opens", () -> status(second, "ready") == 200, home::log));
+                        () -> Await.until(
+                                "the second port opens", () -> statusUnlessMissing(second) == 200, home::log));
 
                 assertTimeout(LESS_THAN_A_TIMEOUT, () -> home.run("stop")).expect(0);
             }
-            assertFalse(home.log().contains("ERROR") || home.log().contains("has been busy"), home::log);
+            assertFalse(home.log().contains("ERROR") || home.log().contains("has not started"), home::log);
+        } finally {
+            home.run("stop", "--force");
+        }
+    }
+
+    /** Clients do not repeat a request after status 404. */
+    private int statusUnlessMissing(int port) throws InterruptedException {
+        int status = status(port, "ready");
+        assertNotEquals(404, status);
+        return status;
+    }
+
+    @Test
+    void a_killed_node_does_not_open_its_old_port_without_the_access_check() throws Exception {
+        TestHome home = TestHome.make(folder, "a").get(0);
+        int port = TestHome.freePort();
+        home.configure("org.consort.http", "port = " + port);
+        try {
+            home.run("start", "--wait", "60").expect(0);
+            Await.until("ready", () -> status(port, "ready") == 200, home::log);
+            ProcessHandle killed = ProcessHandle.of(home.pid()).orElseThrow();
+            killed.destroyForcibly();
+            killed.onExit().join();
+
+            home.configure("org.consort.http", "port = " + TestHome.freePort(), "prot = 1");
+            home.run("start", "--wait", "60").says("'prot'");
+
+            assertEquals(NOBODY, status(port, "live"));
         } finally {
             home.run("stop", "--force");
         }

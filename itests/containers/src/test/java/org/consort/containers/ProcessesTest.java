@@ -274,6 +274,25 @@ class ProcessesTest {
                 .says("free some space");
     }
 
+    @Test
+    void the_first_token_is_made_when_the_disk_has_space_again() throws Exception {
+        assumeTrue(onSmallDisk("true").code() == 0, "needs the right to mount a file system");
+
+        onSmallDisk("""
+                "$0" create --port %d
+                mkdir "$HOME/secrets" && mount -t tmpfs -o size=4k,mode=700 tmpfs "$HOME/secrets"
+                cat /dev/zero >"$HOME/secrets/filler" 2>/dev/null
+                printf 'port = %d\\ncredentials = %%s\\n' "$HOME/secrets/tokens" >"$CONSORT_HOME/etc/org.consort.http.cfg"
+                mount -o remount,size=200m "$HOME"
+                "$0" start --wait 60
+                "$0" stop --force
+                rm "$HOME/secrets/filler"
+                "$0" start --wait 60
+                """.formatted(TestHome.freePort(), TestHome.freePort()))
+                .says("No space left")
+                .expect(0);
+    }
+
     /** The disk, and all processes that the script has started, are gone when it ends. */
     private ConsortScript.Result onSmallDisk(String script) throws Exception {
         Path disk = Files.createDirectories(folder.resolve("disk"));

@@ -165,6 +165,20 @@ class SlowClientsTest {
     }
 
     @Test
+    void a_client_that_closes_its_output_is_not_told_that_it_has_the_lock() throws Exception {
+        read("PUT", "/tables/half", "");
+        String lock = LOCK.replace("\"t\"", "\"half\"");
+        JsonNode held = read("POST", "/locks", lock);
+        Socket waiter = send("POST", "/locks", lock.length(), lock);
+
+        waiter.shutdownOutput();
+
+        assertTrue(readUntil(waiter, "gave up").startsWith("HTTP/1.1 504"));
+        unlock(held);
+        Await.until("no lock is left", () -> locks() == 0, home::log);
+    }
+
+    @Test
     void the_body_of_a_request_for_a_stream_is_ignored() throws Exception {
         assertTrue(readUntil(send("GET", "/pulse", 1, "x"), "\r\n\r\n").contains("text/event-stream"));
     }
