@@ -37,7 +37,10 @@ final class ConfigurationFiles {
             String text = new String(Files.readAllBytes(file.toPath()), StandardCharsets.UTF_8);
             settings.load(new StringReader(text.replaceFirst("^\ufeff", "")));
         } catch (IOException e) {
-            return Optional.of(new Problem(name + " can't be read: " + e + ". Check its owner and permissions", true));
+            return Optional.of(new Problem(
+                    name + " can't be read: " + e
+                            + ". Correct its owner and permissions, then touch it so that it is read again",
+                    true));
         } catch (IllegalArgumentException e) {
             return Optional.of(new Problem(
                     name + " can't be read: " + e.getMessage() + " Write a backslash as two of them", true));

@@ -1,6 +1,7 @@
 package org.consort.shell;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.consort.Group;
@@ -12,6 +13,8 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts the HTTP server and its services when this container's groups have formed, if {@code org.consort.http} is configured. If they started at
@@ -26,6 +29,7 @@ public final class DeferredHttpStart {
 
     static final String PID = "org.consort.http";
 
+    private static final Logger LOG = LoggerFactory.getLogger(DeferredHttpStart.class);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Members that start together join one after the other. A view that has not changed for this long is taken for the last one. */
@@ -38,6 +42,7 @@ public final class DeferredHttpStart {
     private final Runnable lateBundles;
     private volatile boolean stopped;
     private volatile boolean over;
+    private volatile Optional<String> failure = Optional.empty();
 
     /** Starts to wait, on a separate thread. */
     @Activate
@@ -70,6 +75,11 @@ public final class DeferredHttpStart {
         return over;
     }
 
+    /** Why the deferred bundles could not be started; empty if they were, or if it is too early. */
+    Optional<String> failure() {
+        return failure;
+    }
+
     private void startWhenCalm() {
         long began = System.nanoTime();
         long calmSince = began;
@@ -91,6 +101,9 @@ public final class DeferredHttpStart {
             if (!stopped) {
                 lateBundles.run();
             }
+        } catch (RuntimeException e) {
+            LOG.error("the bundles of the HTTP server can't be started", e);
+            failure = Optional.of(String.valueOf(e.getMessage()));
         } finally {
             over = true;
         }

@@ -109,9 +109,7 @@ public final class Problems {
                         .forEach(each -> problem(each).ifPresent(found::add));
             }
         }
-        if (isLateStartDue()) {
-            found.add(new Problem(DeferredHttpStart.PID + ": opens when the groups have formed", false));
-        }
+        lateStart().ifPresent(found::add);
         found.addAll(unreadFiles());
         found.addAll(misnamed());
         deploy.problems().forEach(text -> found.add(new Problem(text, false)));
@@ -278,7 +276,8 @@ public final class Problems {
     private List<Problem> schedulers() {
         List<Problem> found = new ArrayList<>();
         for (Configuration each : configurations("(service.factoryPid=" + SCHEDULER_PID + ")")) {
-            String group = Objects.toString(each.getProperties().get("group"), "");
+            String group =
+                    Objects.toString(each.getProperties().get("group"), "").trim();
             boolean isProtected = service(Group.class, group)
                     .filter(open -> !open.stack().security().equals("none"))
                     .isPresent();
@@ -322,10 +321,15 @@ public final class Problems {
         return goal != null && level.getStartLevel() < Integer.parseInt(goal);
     }
 
-    private boolean isLateStartDue() {
+    private Optional<Problem> lateStart() {
         ServiceReference<DeferredHttpStart> late = context.getServiceReference(DeferredHttpStart.class);
         DeferredHttpStart httpStart = late == null ? null : context.getService(late);
-        return httpStart != null && !httpStart.isOver();
+        if (httpStart == null) {
+            return Optional.empty();
+        }
+        return httpStart.isOver()
+                ? httpStart.failure().map(why -> new Problem(DeferredHttpStart.PID + ": " + why, true))
+                : Optional.of(new Problem(DeferredHttpStart.PID + ": opens when the groups have formed", false));
     }
 
     private static Optional<Problem> problem(ComponentConfigurationDTO component) {

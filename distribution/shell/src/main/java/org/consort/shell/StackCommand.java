@@ -20,7 +20,7 @@ final class StackCommand {
                     + " [--security LEVEL] [--wait SECONDS] [--force] [--insist] [--yes] [--json] [--watch]";
 
     private static final String EXPLAINED = """
-            --force is for a group whose protocol can order nothing any more, since too many members are gone.
+            --force is for a group whose protocol can order nothing any more: too many members are gone, or the protocol has a bug.
             The members that this node reaches say what they hold; the one that holds most goes on with that, on a line of its own;
             all others rejoin it, those that come back later too, and write what only they had to a divergence file.
             What only unreachable members had is lost to the group, even if it was acknowledged. If they still run together somewhere,

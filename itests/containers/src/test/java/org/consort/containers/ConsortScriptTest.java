@@ -91,6 +91,7 @@ class ConsortScriptTest {
         }
         ConsortScript.run("create", "--home", home, "--name", "a b").expect(1).says("not 'a b'");
         ConsortScript.run("group", "list", "--at", "127.0.0.1:99999").expect(2).says("127.0.0.1:99999");
+        ConsortScript.run("group", "list", "--at", ":7880").expect(2).says("names no host");
         assertFalse(Files.exists(folder.resolve("new")));
     }
 

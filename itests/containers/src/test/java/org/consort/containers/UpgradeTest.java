@@ -126,6 +126,16 @@ class UpgradeTest {
     }
 
     @Test
+    void a_version_whose_http_bundle_is_damaged_is_replaced_by_the_old_one() throws Exception {
+        Path next = next();
+        Files.write(next.resolve("bundles/20/consort-http-99.0.0.jar"), new byte[1]);
+
+        consort("upgrade", next.toString()).expect(1).says("cannot install").says("the old one comes back");
+
+        assertServes("SNAPSHOT");
+    }
+
+    @Test
     void a_newer_version_that_is_unpacked_over_an_older_one_runs_alone() throws Exception {
         consort("stop").expect(0);
         shell("cp", "-R", next().resolve("bundles").toString(), installed.toString())

@@ -9,6 +9,7 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -67,7 +68,7 @@ public final class ApiClient {
     }
 
     /**
-     * Returns the first token of a file: from a line {@code NAME = TOKEN}, or a line with only a token.
+     * Returns the first of the tokens with the most rights in a file: from a line {@code NAME = TOKEN}, or a line with only a token.
      *
      * @throws IOException if it can't be read or has none
      */
@@ -80,12 +81,17 @@ public final class ApiClient {
                 .lines()
                 .map(String::trim)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .sorted(Comparator.comparingInt(ApiClient::missingRights))
                 .map(line -> line.substring(line.indexOf('=') + 1).trim())
                 .findFirst();
         if (first.isEmpty()) {
             throw new IOException("no line NAME = TOKEN in " + file);
         }
         return first;
+    }
+
+    private static int missingRights(String line) {
+        return line.matches("[^=]*:\\s*read\\s*=.*") ? 2 : line.matches("[^=]*:\\s*write\\s*=.*") ? 1 : 0;
     }
 
     /** The root URL, for a browser. */
@@ -100,6 +106,9 @@ public final class ApiClient {
      */
     public Answer send(String method, String path, Optional<byte[]> body) throws IOException {
         URI address = URI.create(root + path);
+        if (address.getAuthority() == null || address.getAuthority().startsWith(":")) {
+            throw new IOException("the address names no host: say HOST:PORT");
+        }
         if (address.getPort() > MOST_PORT) {
             throw new IOException("there is no port " + address.getPort());
         }

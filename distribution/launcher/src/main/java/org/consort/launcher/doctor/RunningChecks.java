@@ -21,6 +21,10 @@ final class RunningChecks {
                     "not the first seed",
                     "start the node whose address is the first seed, or put another first everywhere"),
             List.of(
+                    "org.consort.http: waits for org.osgi",
+                    "wait: the HTTP server starts when the groups have formed, or after ten seconds"),
+            List.of("opens when the groups have formed", "wait: that takes ten seconds at most"),
+            List.of(
                     "waits for",
                     "the part that it waits for is missing: put its bundle into deploy/, or its configuration into etc/"),
             List.of(
