@@ -80,7 +80,7 @@ public interface Memory {
      * Waits until this many parties have arrived at a barrier. The entry of the last one lets all of them pass, at every
      * member. A member that leaves the view or rejoins while it waits no longer counts, and neither does a party whose reply
      * is unknown. A member can arrive several times, and counts each time. Refused with {@link Refusal#PARTIES_DIFFER} if
-     * others wait there for another number of parties. To give up, cancel the future itself, not one that depends on it: the party then no longer counts.
+     * others wait there for another number of parties. To give up, cancel or complete the future itself, not one that depends on it. The party no longer counts once the log has its withdrawal, or the next arrival of this member.
      *
      * <p>{@link Session#barrier} releases what the session has written before it waits.
      *

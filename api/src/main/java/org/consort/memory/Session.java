@@ -2,8 +2,10 @@ package org.consort.memory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -41,6 +43,9 @@ public final class Session {
     private final LongSupplier nanoTime;
     private final OwnWrites own = new OwnWrites();
     private final List<CompletableFuture<?>> replies = new ArrayList<>();
+    /** The open arrivals at barriers that followed a release, by the futures that their callers have. */
+    private final Map<CompletableFuture<?>, CompletableFuture<?>> arrivals = new ConcurrentHashMap<>();
+
     private boolean clean = true;
 
     /** Written on the callback thread. */
@@ -117,6 +122,12 @@ public final class Session {
             throw new IllegalArgumentException("barrier '" + name + "' of " + parties + " parties: use 1 to "
                     + Passage.PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
         }
+        // This call may come from a stage that runs before the one that passes the cancellation on.
+        arrivals.forEach((passed, arrival) -> {
+            if (passed.isDone()) {
+                arrival.cancel(false);
+            }
+        });
         CompletableFuture<Reply<Long>> release = release();
         if (release.isDone() && release.join().isDone()) {
             return memory.barrier(name, parties);
@@ -139,11 +150,11 @@ public final class Session {
 
     private void arrive(String name, int parties, CompletableFuture<Reply<Passage>> passed) {
         CompletableFuture<Reply<Passage>> arrival = memory.barrier(name, parties);
+        arrivals.put(passed, arrival);
         var unused = arrival.thenAccept(passed::complete);
         var unusedToo = passed.whenComplete((reply, gaveUp) -> {
-            if (gaveUp != null) {
-                arrival.cancel(false);
-            }
+            arrival.cancel(false);
+            arrivals.remove(passed);
         });
     }
 

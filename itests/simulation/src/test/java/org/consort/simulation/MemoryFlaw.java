@@ -38,6 +38,7 @@ enum MemoryFlaw {
 
     private static final byte WRITE = 1;
     private static final byte ARRIVE = 4;
+    private static final int BARRIER_NAME = 9;
     private static final int FIRST_GROUP = 9;
     private static final int FIRST_RUN = FIRST_GROUP + 4 + 8 + 4;
     private static final int RUN = 12;
@@ -77,10 +78,11 @@ enum MemoryFlaw {
 
     private static Entry withoutOneParty(Entry entry) {
         ByteBuffer bytes = copy(entry);
-        int at = bytes.limit() - 4;
-        return bytes.limit() > 4 && bytes.get(0) == ARRIVE && bytes.getInt(at) > 2
-                ? Bent.of(entry, bytes.putInt(at, bytes.getInt(at) - 1), entry.isLocal())
-                : entry;
+        if (bytes.limit() <= BARRIER_NAME || bytes.get(0) != ARRIVE) {
+            return entry;
+        }
+        int at = BARRIER_NAME + 1 + bytes.get(BARRIER_NAME);
+        return bytes.getInt(at) > 2 ? Bent.of(entry, bytes.putInt(at, bytes.getInt(at) - 1), entry.isLocal()) : entry;
     }
 
     private static List<Entry> torn(Entry entry, List<Entry> late) {

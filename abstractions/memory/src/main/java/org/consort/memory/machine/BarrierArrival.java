@@ -1,21 +1,23 @@
 package org.consort.memory.machine;
 
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
-import org.consort.Reply;
-import org.consort.memory.Passage;
 
 /** A party that waits at a barrier. */
 final class BarrierArrival {
     private final long index;
     private final MemberId member;
-    private Optional<CompletableFuture<Reply<Passage>>> caller = Optional.empty();
+    private final long token;
+    private Optional<BarrierCallers.Caller> caller = Optional.empty();
 
-    /** @param index of the entry with which it arrived */
-    BarrierArrival(long index, MemberId member) {
+    /**
+     * @param index of the entry with which it arrived
+     * @param token identifies the caller at its member
+     */
+    BarrierArrival(long index, MemberId member, long token) {
         this.index = index;
         this.member = member;
+        this.token = token;
     }
 
     long index() {
@@ -26,30 +28,28 @@ final class BarrierArrival {
         return member;
     }
 
+    long token() {
+        return token;
+    }
+
     /** The caller that waits at this node; not replicated. */
-    void caller(Optional<CompletableFuture<Reply<Passage>>> here) {
+    void caller(Optional<BarrierCallers.Caller> here) {
         caller = here;
     }
 
     /** Whether a caller still waits for it. */
     boolean hasCaller() {
-        return caller.filter(waiting -> !waiting.isDone()).isPresent();
+        return caller.filter(waiting -> !waiting.future().isDone()).isPresent();
     }
 
-    /** Runs the action when the caller gives up, on whichever thread that happens. */
-    void whenGivenUp(Runnable action) {
-        caller.ifPresent(waiting -> {
-            var unused = waiting.whenComplete((reply, gaveUp) -> {
-                if (gaveUp != null) {
-                    action.run();
-                }
-            });
-        });
+    /** Whether the caller has completed its future itself, for example by a timeout. */
+    boolean isGivenUp() {
+        return caller.isPresent() && !hasCaller();
     }
 
     /** Removes and returns the caller, to complete it once. */
-    Optional<CompletableFuture<Reply<Passage>>> takeCaller() {
-        Optional<CompletableFuture<Reply<Passage>>> taken = caller;
+    Optional<BarrierCallers.Caller> takeCaller() {
+        Optional<BarrierCallers.Caller> taken = caller;
         caller = Optional.empty();
         return taken;
     }

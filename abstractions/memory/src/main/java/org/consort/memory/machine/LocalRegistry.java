@@ -2,12 +2,9 @@ package org.consort.memory.machine;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.consort.Reply;
-import org.consort.memory.Passage;
 import org.consort.memory.Publication;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +16,7 @@ final class LocalRegistry {
 
     private final AtomicReference<@Nullable MemoryStateMachine> serving = new AtomicReference<>();
     private final Map<Long, Publication> publications = new ConcurrentHashMap<>();
-    private final Map<Long, CompletableFuture<Reply<Passage>>> callers = new ConcurrentHashMap<>();
+    private final BarrierCallers barrierCallers = new BarrierCallers();
     private final AtomicLong tokens = new AtomicLong();
     private final Watchers watchers = new Watchers(this);
     private final MemoryCounters counters = new MemoryCounters();
@@ -75,14 +72,7 @@ final class LocalRegistry {
         }
     }
 
-    /** Registers a caller that arrives at a barrier, and returns its token. */
-    long register(CompletableFuture<Reply<Passage>> caller) {
-        long token = tokens.incrementAndGet();
-        callers.put(token, caller);
-        return token;
-    }
-
-    Optional<CompletableFuture<Reply<Passage>>> takeCaller(long token) {
-        return Optional.ofNullable(callers.remove(token));
+    BarrierCallers barrierCallers() {
+        return barrierCallers;
     }
 }

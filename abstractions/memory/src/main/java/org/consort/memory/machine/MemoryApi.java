@@ -78,14 +78,17 @@ final class MemoryApi implements Memory {
             return notYet();
         }
         CompletableFuture<Reply<Passage>> passed = at.get().context().future();
-        long token = registry.register(passed);
+        BarrierCallers callers = registry.barrierCallers();
+        BarrierCallers.Caller caller = callers.add(name, passed);
+        // A party that gives up and arrives again must not count twice. Its withdrawal may come later than this entry.
         var unused = at.get()
                 .context()
-                .submit(RequestCodec.arrive(token, name, parties), Delivery.ATOMIC)
+                .submit(RequestCodec.arrive(caller.token(), name, parties, callers.givenUp(name)), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     // If the request waits, the state machine has taken over the caller.
                     if (!ResponseCodec.isWaiting(outcome)) {
-                        registry.takeCaller(token).ifPresent(caller -> caller.complete(ResponseCodec.passage(outcome)));
+                        callers.remove(caller);
+                        passed.complete(ResponseCodec.passage(outcome));
                     }
                 });
         return passed;

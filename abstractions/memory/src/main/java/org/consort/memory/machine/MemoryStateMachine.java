@@ -3,11 +3,14 @@ package org.consort.memory.machine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -159,13 +162,19 @@ final class MemoryStateMachine implements Abstraction {
         long token = in.i64();
         String name = in.name();
         int parties = in.i32(1, Passage.PARTIES);
+        Set<Long> givenUp = new HashSet<>();
+        for (int left = in.i32(0, Passage.PARTIES); left > 0; left--) {
+            givenUp.add(in.i64());
+        }
         in.done();
-        BarrierArrival arrival = new BarrierArrival(entry.index(), entry.sender());
+        if (!givenUp.isEmpty()) {
+            removeOwn(entry, name, earlier -> givenUp.contains(earlier.token()));
+        }
+        BarrierArrival arrival = new BarrierArrival(entry.index(), entry.sender(), token);
         List<BarrierArrival> passed = state.barriers().arrive(name, parties, arrival);
         if (passed.isEmpty()) {
             if (entry.isLocal()) {
-                arrival.caller(registry.takeCaller(token));
-                arrival.whenGivenUp(() -> context.execute(() -> abandon(name, arrival)));
+                registry.barrierCallers().find(name, token).ifPresent(caller -> attach(caller, arrival));
             }
             return ResponseCodec.waiting();
         }
@@ -174,6 +183,16 @@ final class MemoryStateMachine implements Abstraction {
             tell(passed.get(i), new Reply.Done<>(receipt, new Passage(entry.index(), i)));
         }
         return ResponseCodec.number(passed.size() - 1);
+    }
+
+    private void attach(BarrierCallers.Caller caller, BarrierArrival arrival) {
+        arrival.caller(Optional.of(caller));
+        var unused = caller.future()
+                .whenComplete((reply, failure) -> context.execute(() -> {
+                    if (arrival.isGivenUp()) {
+                        abandon(caller.barrier(), arrival);
+                    }
+                }));
     }
 
     private ByteBuffer withdraw(Entry entry, RequestReader in) {
@@ -193,20 +212,22 @@ final class MemoryStateMachine implements Abstraction {
         long index = in.i64();
         in.done();
         // Don't check whether a caller waits: only one member knows that, and it is the one that sent the entry.
-        state.barriers()
-                .remove(
-                        name,
-                        arrival -> arrival.index() == index && arrival.member().equals(entry.sender()))
-                .forEach(arrival -> tell(arrival, new Reply.Unknown<>("its arrival at '" + name + "' was abandoned")));
+        removeOwn(entry, name, arrival -> arrival.index() == index);
         return NOTHING;
     }
 
-    private void tell(BarrierArrival arrival, Reply<Passage> reply) {
-        arrival.takeCaller().ifPresent(caller -> complete(caller, reply));
+    private void removeOwn(Entry entry, String barrier, Predicate<BarrierArrival> which) {
+        state.barriers()
+                .remove(barrier, arrival -> arrival.member().equals(entry.sender()) && which.test(arrival))
+                .forEach(arrival ->
+                        tell(arrival, new Reply.Unknown<>("its arrival at '" + barrier + "' was abandoned")));
     }
 
-    private void complete(CompletableFuture<Reply<Passage>> caller, Reply<Passage> reply) {
-        context.complete(() -> caller.complete(reply));
+    private void tell(BarrierArrival arrival, Reply<Passage> reply) {
+        arrival.takeCaller().ifPresent(caller -> {
+            registry.barrierCallers().remove(caller);
+            context.complete(() -> caller.future().complete(reply));
+        });
     }
 
     @Override

@@ -86,13 +86,16 @@ final class RequestCodec {
         return new RequestWriter(1 + NAME).u8(DROP).name(region).done();
     }
 
-    static ByteBuffer arrive(long token, String barrier, int parties) {
-        return new RequestWriter(1 + Long.BYTES + NAME + Integer.BYTES)
+    /** @param givenUp the tokens of earlier arrivals of this member that no longer count */
+    static ByteBuffer arrive(long token, String barrier, int parties, List<Long> givenUp) {
+        RequestWriter out = new RequestWriter(1 + NAME + 2 * Integer.BYTES + (1 + givenUp.size()) * Long.BYTES)
                 .u8(ARRIVE)
                 .i64(token)
                 .name(barrier)
                 .i32(parties)
-                .done();
+                .i32(givenUp.size());
+        givenUp.forEach(out::i64);
+        return out.done();
     }
 
     static ByteBuffer withdraw(String barrier) {

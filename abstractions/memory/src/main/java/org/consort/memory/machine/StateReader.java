@@ -84,7 +84,7 @@ final class StateReader {
             long index = natural();
             check(index > last && index <= state.index(), "arrivals out of order");
             last = index;
-            state.barriers().adopt(name, parties, new BarrierArrival(index, readMember()));
+            state.barriers().adopt(name, parties, new BarrierArrival(index, readMember(), in.readLong()));
         }
     }
 

@@ -85,6 +85,7 @@ final class StateSnapshot implements Snapshot {
             out.writeLong(arrival.index());
             out.writeUTF(arrival.member().name());
             out.writeLong(arrival.member().incarnation());
+            out.writeLong(arrival.token());
         }
     }
 }

@@ -151,7 +151,7 @@ final class Watcher {
                 tell(machine, event);
             }
             wake(machine);
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             // The event was delivered. The exception, which the host reports, does not lose the events that follow.
             wake(machine);
             throw e;

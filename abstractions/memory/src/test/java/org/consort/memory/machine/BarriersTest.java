@@ -97,6 +97,53 @@ class BarriersTest {
     }
 
     @Test
+    void who_gives_up_and_arrives_again_at_once_counts_once() {
+        var applied = cluster.at(0).barrier("b", 2);
+        cluster.settle();
+        var onItsWay = new CompletableFuture<CompletableFuture<Reply<Passage>>>();
+        // This stage runs before those that the state machine has added.
+        var unused = applied.whenComplete(
+                (reply, gaveUp) -> onItsWay.complete(cluster.at(0).barrier("b", 2)));
+        applied.cancel(false);
+        onItsWay.join().cancel(false);
+
+        var last = cluster.at(0).barrier("b", 2);
+        cluster.settle();
+
+        assertFalse(last.isDone(), "it passed with itself");
+        assertEquals(1, cluster.settled(cluster.at(1).barrier("b", 2)).orThrow().arrival());
+        assertEquals(0, last.join().orThrow().arrival());
+    }
+
+    @Test
+    void a_session_that_gives_up_and_arrives_again_at_once_counts_once() {
+        cluster.settled(cluster.at(0).create("r", 8)).orThrow();
+        Session session = Session.on(cluster.at(0));
+        session.region("r").setLong(0, 1);
+        var first = session.barrier("b", 2);
+        cluster.settle();
+        var again = first.exceptionallyCompose(gaveUp -> session.barrier("b", 2));
+
+        first.cancel(false);
+        cluster.settle();
+
+        assertFalse(again.isDone(), "it passed with itself");
+    }
+
+    @Test
+    void who_completes_the_future_with_a_value_of_its_own_does_not_count() {
+        var first = cluster.at(0).barrier("b", 2);
+        cluster.settle();
+        first.complete(new Reply.Unknown<>("as by completeOnTimeout"));
+        cluster.settle();
+
+        var other = cluster.at(1).barrier("b", 2);
+        cluster.settle();
+
+        assertFalse(other.isDone(), "it passed with somebody who does not wait any more");
+    }
+
+    @Test
     void who_leaves_the_view_does_not_count() {
         CompletableFuture<Reply<Passage>> gone = cluster.at(2).barrier("b", 2);
         cluster.settle();

@@ -59,8 +59,13 @@ class MemoryContractTest extends AbstractionContract {
         long id = random.between(2, 4);
         return switch (random.below(16)) {
             case 0, 1, 2, 3, 12, 13, 14, 15 -> RequestCodec.create(region, random.between(1, 20) * 10_001, LIMIT);
-            case 11 -> random.chance(0.04) ? RequestCodec.drop("r2") : RequestCodec.arrive(7, region, 2);
-            case 4 -> RequestCodec.arrive(1, "b" + random.below(3), (int) random.between(1, 4));
+            case 11 -> random.chance(0.04) ? RequestCodec.drop("r2") : RequestCodec.arrive(7, region, 2, List.of());
+            case 4 ->
+                RequestCodec.arrive(
+                        1,
+                        "b" + random.below(3),
+                        (int) random.between(1, 4),
+                        random.chance(0.2) ? List.of(1L) : List.of());
             case 5 ->
                 random.chance(0.5)
                         ? RequestCodec.withdraw("b" + random.below(3))

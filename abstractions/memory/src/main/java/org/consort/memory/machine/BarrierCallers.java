@@ -1,0 +1,53 @@
+package org.consort.memory.machine;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consort.Reply;
+import org.consort.memory.Passage;
+
+/** The callers of this node that wait at barriers, or whose arrival is on its way to the log. Thread-safe. */
+final class BarrierCallers {
+
+    /** @param token identifies the caller in the entry with which it arrives */
+    record Caller(String barrier, long token, CompletableFuture<Reply<Passage>> future) {}
+
+    private final AtomicLong tokens = new AtomicLong();
+    private final Map<String, Map<Long, Caller>> byBarrier = new ConcurrentHashMap<>();
+
+    Caller add(String barrier, CompletableFuture<Reply<Passage>> future) {
+        Caller caller = new Caller(barrier, tokens.incrementAndGet(), future);
+        byBarrier.compute(barrier, (name, known) -> {
+            Map<Long, Caller> callers = known == null ? new ConcurrentHashMap<>() : known;
+            callers.put(caller.token(), caller);
+            return callers;
+        });
+        return caller;
+    }
+
+    Optional<Caller> find(String barrier, long token) {
+        return Optional.ofNullable(byBarrier.get(barrier)).map(callers -> callers.get(token));
+    }
+
+    /** The barrier does not count this caller, or no longer does. */
+    void remove(Caller caller) {
+        byBarrier.computeIfPresent(caller.barrier(), (name, callers) -> {
+            callers.remove(caller.token());
+            return callers.isEmpty() ? null : callers;
+        });
+    }
+
+    /** The tokens of callers that have given up, but that the barrier may still count. The latest come first. */
+    List<Long> givenUp(String barrier) {
+        return byBarrier.getOrDefault(barrier, Map.of()).values().stream()
+                .filter(caller -> caller.future().isDone())
+                .map(Caller::token)
+                .sorted(Comparator.reverseOrder())
+                .limit(Passage.PARTIES)
+                .toList();
+    }
+}
