@@ -97,9 +97,14 @@ final class DatabaseApi implements Database {
 
     @Override
     public CompletableFuture<Reply<Committed>> submit(Transaction transaction) {
+        return submit(RequestCodec.TRANSACTION, transaction);
+    }
+
+    /** @param kind of the entry */
+    CompletableFuture<Reply<Committed>> submit(int kind, Transaction transaction) {
         transaction.steps().forEach(step -> TableNames.check(step.table()));
         return limit.allows(store(), transaction.steps())
-                ? submit(RequestCodec.transaction(transaction), ResponseCodec::committed)
+                ? submit(RequestCodec.transaction(kind, transaction), ResponseCodec::committed)
                 : full();
     }
 

@@ -92,7 +92,8 @@ final class DatabaseStateMachine implements Abstraction {
             case RequestCodec.PUT_ONE -> put(entry, in, false);
             case RequestCodec.PUT_IF -> put(entry, in, true);
             case RequestCodec.DELETE_ONE -> delete(entry, in);
-            case RequestCodec.TRANSACTION -> transaction(entry, in);
+            case RequestCodec.TRANSACTION -> transaction(entry, in, false);
+            case RequestCodec.YIELDING_TRANSACTION -> transaction(entry, in, true);
             case RequestCodec.CREATE -> create(entry, in);
             case RequestCodec.QUOTA -> quota(in);
             case RequestCodec.DROP -> drop(entry, in);
@@ -141,14 +142,14 @@ final class DatabaseStateMachine implements Abstraction {
         return NOTHING;
     }
 
-    private ByteBuffer transaction(Entry entry, RequestReader in) {
+    private ByteBuffer transaction(Entry entry, RequestReader in, boolean yields) {
         Optional<LockHold> lock = Optional.empty();
         boolean unlocks = false;
         if (in.flag()) {
             lock = Optional.of(state.locks().held(in.grant(), entry.sender()));
             unlocks = in.flag();
         }
-        List<TransactionExecutor.Found> found = new TransactionExecutor(state, lock, entry.index()).run(in);
+        List<TransactionExecutor.Found> found = new TransactionExecutor(state, lock, entry.index()).run(in, yields);
         registry.watchers().wake(this);
         if (unlocks) {
             release(List.of(lock.orElseThrow()), receipt(entry));

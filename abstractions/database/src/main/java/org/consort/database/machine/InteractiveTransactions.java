@@ -66,7 +66,7 @@ final class InteractiveTransactions {
     }
 
     /**
-     * The right of a transaction to be the next one of those that touch the same rows. It keeps nobody from writing.
+     * The right of a transaction to be the next one of those that touch the same rows. Other optimistic transactions queue behind it; plain writes do not.
      *
      * @param isOver whether a commit has given it up, or found it expired
      */
@@ -91,30 +91,33 @@ final class InteractiveTransactions {
                     of.end().complete(new Reply.Done<>(read, result));
                     return;
                 }
-                commit(commit, recorder, turn, reply -> {
+                Consumer<Reply<Committed>> then = reply -> {
                     if (left > 1 && !of.end().isDone() && reply.refusal().equals(Optional.of(Refusal.CONFLICT))) {
                         retry(turn, recorder, left - 1, of);
                     } else {
                         of.end().complete(reply.map(committed -> result));
                     }
-                });
+                };
+                if (turn.isPresent()) {
+                    commit(commit, recorder, turn.get(), then);
+                } else {
+                    // Otherwise a fast transaction would never conflict, never queue, and starve the slow ones.
+                    submit(left > 1 ? RequestCodec.YIELDING_TRANSACTION : RequestCodec.TRANSACTION, commit, then);
+                }
             });
         });
     }
 
     /** The conditions of a commit make it safe, not its turn. So if the turn has expired, the commit is submitted again without it. */
     private void commit(
-            Transaction.Builder commit,
-            TransactionRecorder recorder,
-            Optional<Turn> turn,
-            Consumer<Reply<Committed>> then) {
-        submit(commit, reply -> {
+            Transaction.Builder commit, TransactionRecorder recorder, Turn turn, Consumer<Reply<Committed>> then) {
+        submit(RequestCodec.TRANSACTION, commit, reply -> {
             boolean expired = reply.refusal().equals(Optional.of(Refusal.STALE_TOKEN));
-            turn.ifPresent(own -> own.isOver().set(expired || reply.isDone()));
+            turn.isOver().set(expired || reply.isDone());
             if (expired) {
                 Transaction.Builder withoutTurn = Transaction.of();
                 recorder.addTo(withoutTurn);
-                submit(withoutTurn, then);
+                submit(RequestCodec.TRANSACTION, withoutTurn, then);
             } else {
                 then.accept(reply);
             }
@@ -202,7 +205,7 @@ final class InteractiveTransactions {
             if (commit.isEmpty()) {
                 var unusedToo = api.unlock(grant).thenAccept(reply -> end.complete(reply.map(unlocked -> result)));
             } else {
-                submit(commit, reply -> end.complete(reply.map(committed -> result)));
+                submit(RequestCodec.TRANSACTION, commit, reply -> end.complete(reply.map(committed -> result)));
             }
         });
     }
@@ -233,7 +236,7 @@ final class InteractiveTransactions {
                 }
                 result = of.body().run(recorder);
                 recorder.complete();
-            } catch (Exception | Error e) {
+            } catch (Throwable e) {
                 of.end().complete(new Reply.Refused<>(Refusal.ABORTED, "the body of the transaction threw " + e));
                 return;
             }
@@ -243,7 +246,7 @@ final class InteractiveTransactions {
         });
     }
 
-    private void submit(Transaction.Builder commit, Consumer<Reply<Committed>> then) {
+    private void submit(int kind, Transaction.Builder commit, Consumer<Reply<Committed>> then) {
         Transaction transaction;
         try {
             transaction = commit.done();
@@ -251,6 +254,6 @@ final class InteractiveTransactions {
             then.accept(new Reply.Refused<>(Refusal.LIMIT, String.valueOf(e.getMessage())));
             return;
         }
-        var unused = api.submit(transaction).thenAccept(then);
+        var unused = api.submit(kind, transaction).thenAccept(then);
     }
 }

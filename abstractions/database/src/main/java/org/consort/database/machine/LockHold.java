@@ -18,7 +18,7 @@ final class LockHold implements Comparable<LockHold> {
         USER,
         /** The body of a transaction. It is released when the body has run. */
         BODY,
-        /** The same, but nobody is kept from writing: transactions that have disturbed each other wait for their turn. */
+        /** The same, but plain writes continue: transactions that have disturbed each other wait for their turn. */
         TURN;
 
         static Purpose of(int number) {

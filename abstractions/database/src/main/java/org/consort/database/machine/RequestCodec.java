@@ -26,6 +26,8 @@ final class RequestCodec {
     static final int TICK = 11;
     static final int COMPACT = 12;
     static final int ABANDON = 13;
+    /** A transaction that conflicts if another one has the turn for a row that it writes. */
+    static final int YIELDING_TRANSACTION = 14;
 
     /** Kinds of steps. */
     static final int IF_REVISION = 1;
@@ -119,7 +121,11 @@ final class RequestCodec {
     }
 
     static ByteBuffer transaction(Transaction transaction) {
-        RequestWriter out = new RequestWriter(64 * transaction.steps().size()).u8(TRANSACTION);
+        return transaction(TRANSACTION, transaction);
+    }
+
+    static ByteBuffer transaction(int kind, Transaction transaction) {
+        RequestWriter out = new RequestWriter(64 * transaction.steps().size()).u8(kind);
         out.flag(transaction.lock().isPresent());
         transaction.lock().ifPresent(grant -> out.grant(grant).flag(transaction.unlocks()));
         out.i32(transaction.steps().size());

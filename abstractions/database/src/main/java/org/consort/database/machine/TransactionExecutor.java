@@ -50,14 +50,18 @@ final class TransactionExecutor {
     /**
      * Executes all steps.
      *
+     * @param yields whether it conflicts if another transaction has the turn for a row that it writes
      * @return what they read
      * @throws DeclinedException if one fails; then nothing has changed
      */
-    List<Found> run(RequestReader in) {
+    List<Found> run(RequestReader in, boolean yields) {
         for (int left = in.i32(1, Transaction.STEPS); left > 0; left--) {
             step(in);
         }
         in.done();
+        if (yields) {
+            staged.keySet().forEach(TransactionExecutor::checkTurn);
+        }
         checkQuotas();
         for (Map.Entry<RowKey, Staged> entry : staged.entrySet()) {
             write(entry.getKey(), entry.getValue());
@@ -214,6 +218,12 @@ final class TransactionExecutor {
     private @Nullable RowVersion rowOf(RowKey rowKey) {
         RowVersions versions = store.versions(rowKey.table(), rowKey.key());
         return versions == null ? null : versions.row();
+    }
+
+    private static void checkTurn(RowKey rowKey) {
+        if (rowKey.table().turns.anyOver(rowKey.key(), scope -> scope.hold().isHeld())) {
+            throw conflict(rowKey.table(), rowKey.key(), "it is the turn of another transaction");
+        }
     }
 
     private void checkQuotas() {

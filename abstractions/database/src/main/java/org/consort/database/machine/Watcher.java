@@ -89,7 +89,7 @@ final class Watcher {
     private void call(Runnable notification) {
         try {
             notification.run();
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             registry.serving()
                     .ifPresent(machine -> machine.context().callback(() -> {
                         throw e;

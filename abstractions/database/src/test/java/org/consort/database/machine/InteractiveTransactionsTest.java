@@ -3,6 +3,7 @@ package org.consort.database.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import org.consort.database.Database;
 import org.consort.database.Grant;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
+import org.consort.database.Refusal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -105,5 +107,36 @@ class InteractiveTransactionsTest {
         assertTrue(cluster.settled(started.thenApply(running::cancel)));
         assertEquals(Optional.empty(), a.get("t", X));
         assertEquals(List.of(), cluster.settled(a.locks()).orThrow());
+    }
+
+    @Test
+    void a_fast_transaction_queues_behind_a_slow_one_that_has_its_turn() {
+        List<CompletableFuture<Reply<Boolean>>> fast = new ArrayList<>();
+        var slow = update(run -> {
+            fast.add(b.transact(session -> {
+                boolean exists = session.get("t", X).isPresent();
+                session.put("t", X, new byte[2]);
+                return exists;
+            }));
+            cluster.settle();
+        });
+
+        assertEquals(2, cluster.settled(slow).orThrow());
+        fast.forEach(one -> cluster.settled(one).orThrow());
+        assertEquals(2, a.get("t", X).orElseThrow().value().remaining());
+    }
+
+    /** Kotlin and Scala can throw one. */
+    @Test
+    void a_body_that_throws_a_plain_throwable_is_aborted_and_unlocks() {
+        var failing = a.transact(LOCK, session -> throwUnchecked(new Throwable("planted")));
+
+        assertEquals(Optional.of(Refusal.ABORTED), cluster.settled(failing).refusal());
+        assertEquals(List.of(), cluster.settled(a.locks()).orThrow());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> Object throwUnchecked(Throwable any) throws T {
+        throw (T) any;
     }
 }
