@@ -2,6 +2,7 @@ package org.consort.service;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 
@@ -73,9 +75,17 @@ public final class ServiceInterface {
         }
     }
 
+    /** Whether it is a proper subtype. Wildcards have been replaced by their bounds. */
     private static boolean isSubtype(Type type, Type of) {
-        return TypeArguments.raw(type) != TypeArguments.raw(of)
-                && TypeArguments.raw(of).isAssignableFrom(TypeArguments.raw(type));
+        if (TypeArguments.raw(type) != TypeArguments.raw(of)) {
+            return TypeArguments.raw(of).isAssignableFrom(TypeArguments.raw(type));
+        }
+        if (type instanceof ParameterizedType one && of instanceof ParameterizedType other) {
+            Type[] arguments = one.getActualTypeArguments();
+            return IntStream.range(0, arguments.length)
+                    .anyMatch(i -> isSubtype(arguments[i], other.getActualTypeArguments()[i]));
+        }
+        return false;
     }
 
     private static List<Type> resolve(Type[] types, TypeArguments arguments) {

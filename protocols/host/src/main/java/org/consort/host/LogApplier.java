@@ -287,13 +287,19 @@ final class LogApplier {
         StateMachines.Model model = models.at(target);
         if (model == null) {
             counters.add(Count.ENTRIES_UNKNOWN_TARGET);
-        } else if (level == Delivery.ATOMIC) {
-            ByteBuffer result = model.machine().apply(shown);
-            if (shown.isLocal()) {
-                delivery.result(done, result);
+            return;
+        }
+        try {
+            if (level == Delivery.ATOMIC) {
+                ByteBuffer result = model.machine().apply(shown);
+                if (shown.isLocal()) {
+                    delivery.result(done, result);
+                }
+            } else {
+                model.machine().receive(shown);
             }
-        } else {
-            model.machine().receive(shown);
+        } catch (RuntimeException e) {
+            throw new IllegalStateException("model '" + model.name() + "' has thrown " + e, e);
         }
     }
 

@@ -235,7 +235,7 @@ final class HandlerRegistry {
             try {
                 ByteBuffer bytes = resultOf(handler.snapshot());
                 state.complete(new RequestWriter(bytes.remaining()).rest(bytes).toArray());
-            } catch (Exception | Error e) {
+            } catch (Throwable e) {
                 counters.handlerFailures.increment();
                 state.completeExceptionally(e);
             }
@@ -261,7 +261,7 @@ final class HandlerRegistry {
         } catch (Exception | AssertionError e) {
             counters.handlerFailures.increment();
             return new InlineChangeCodec.Done(false, InlineChangeCodec.text(e.toString()));
-        } catch (Error e) {
+        } catch (Throwable e) {
             // Other members may not have had this error, so this member's state may lack the change.
             counters.handlerFailures.increment();
             context.eject(self, "an inline handler ended with " + e + ": its bundle or this JVM lacks something");
@@ -272,7 +272,7 @@ final class HandlerRegistry {
     private ByteBuffer prepared(ChangeHandler handler, Execution execution) {
         try {
             return TargetAnswer.succeeded(resultOf(handler.prepare(execution)));
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             String message = e.getMessage();
             return TargetAnswer.failed(message == null ? e.toString() : message);
         }
@@ -304,7 +304,7 @@ final class HandlerRegistry {
     private void guard(String type, Runnable step) {
         try {
             step.run();
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             counters.handlerFailures.increment();
             context.eject(
                     self,

@@ -94,7 +94,7 @@ final class MovementRule {
             }
             trouble = "a contraction moved from " + from + " to " + to + ", which is not between " + hull.getMin()
                     + " and " + hull.getMax() + ": it must stay between the values of the members";
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             trouble = "a contraction failed: " + e;
         }
         return from;

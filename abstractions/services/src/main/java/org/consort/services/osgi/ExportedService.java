@@ -80,11 +80,22 @@ record ExportedService(
                 type,
                 object,
                 group.toString(),
-                name == null ? type.getName() : name.toString(),
+                name == null ? defaultName(object, type) : name.toString(),
                 algorithm,
                 Map.of(
                         STATELESS, "true".equals(String.valueOf(properties.apply(STATELESS))),
                         RESULTS, results.equals("compared")));
+    }
+
+    private static String defaultName(Object object, Class<?> type) {
+        String name = type.getName().replace('$', '.');
+        if (!name.matches("[A-Za-z0-9._]{1,64}")) {
+            throw wrong(
+                    object,
+                    NAME + " is missing, and '" + name
+                            + "' can't be the name: set it to 1 to 64 characters of [A-Za-z0-9._-]");
+        }
+        return name;
     }
 
     /** Registers the object with the group's services, or gives it other properties if it is registered already. */

@@ -167,4 +167,28 @@ class ServiceInterfaceTest {
                         () -> new Cluster(1).at(0).proxy(type, "orders"))
                 .getMessage();
     }
+
+    /** Returns some kind of number. */
+    public interface AnyNumber {
+        CompletableFuture<? extends Number> next();
+    }
+
+    /** Returns one kind. */
+    public interface LongNumber {
+        CompletableFuture<Long> next();
+    }
+
+    /** The less specific interface comes first. */
+    public interface BothNumbers extends AnyNumber, LongNumber {}
+
+    @Test
+    void the_most_specific_result_counts_whatever_the_order_of_the_interfaces() {
+        assertEquals(
+                Long.class,
+                new ServiceInterface(BothNumbers.class)
+                        .methods()
+                        .iterator()
+                        .next()
+                        .resultType());
+    }
 }

@@ -78,7 +78,7 @@ public final class Callbacks {
         try {
             runner = Thread.currentThread();
             task.run();
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             LOG.error("CONSORT-H101 group={} a callback failed; the group continues", group, e);
         } finally {
             runner = null;

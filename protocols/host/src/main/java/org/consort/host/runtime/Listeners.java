@@ -87,7 +87,7 @@ public final class Listeners {
     public static void call(GroupListener listener, Consumer<GroupListener> call) {
         try {
             call.accept(listener);
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             LOG.error("CONSORT-H102 a group listener failed; the group continues", e);
         }
     }

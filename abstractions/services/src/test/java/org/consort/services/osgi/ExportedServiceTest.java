@@ -1,0 +1,39 @@
+package org.consort.services.osgi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.osgi.framework.Constants;
+
+class ExportedServiceTest {
+
+    /** A nested interface. */
+    public interface Shop {}
+
+    /** Its qualified name is too long for a service. */
+    public interface ShopWithAVeryLongName {}
+
+    private static ExportedService export(Class<?> type, Object object) {
+        Map<String, Object> properties = Map.of(
+                Constants.OBJECTCLASS, new String[] {type.getName()},
+                ExportedService.INTERFACES, "*",
+                ExportedService.GROUP, "orders");
+        return ExportedService.of(object, properties::get);
+    }
+
+    @Test
+    void a_service_is_named_after_its_interface_or_the_error_says_what_to_set() {
+        assertEquals(
+                "org.consort.services.osgi.ExportedServiceTest.Shop",
+                export(Shop.class, new Shop() {}).name());
+
+        String why = assertThrows(
+                        IllegalArgumentException.class,
+                        () -> export(ShopWithAVeryLongName.class, new ShopWithAVeryLongName() {}))
+                .toString();
+        assertTrue(why.contains("consort.service is missing"), why);
+    }
+}
