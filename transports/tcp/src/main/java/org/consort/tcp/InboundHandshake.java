@@ -32,6 +32,7 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
     private final Runnable passed;
     private @Nullable Future<?> timer;
     private @Nullable Challenged challenged;
+    private boolean wasPadded;
     private boolean done;
 
     /**
@@ -133,9 +134,7 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
             misunderstood("the dialling node speaks TLS, and the dialled one does not");
             return;
         }
-        received.writeBytes(in, Math.min(in.readableBytes(), received.maxWritableBytes()));
-        Optional<HandshakeFraming.Message> whole =
-                HandshakeFraming.decode(WireFormat.HELLO_MAGIC, bodyLimit(), received);
+        Optional<HandshakeFraming.Message> whole = nextMessage(in);
         if (whole.isEmpty()) {
             return;
         }
@@ -162,7 +161,20 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
         received.clear();
     }
 
-    /** The longest body of the message that is being received. Only a crash report can be longer than a request. */
+    /** The next message other than padding; empty while it is incomplete. */
+    private Optional<HandshakeFraming.Message> nextMessage(ByteBuf in) throws BadInputException {
+        received.writeBytes(in, Math.min(in.readableBytes(), received.maxWritableBytes()));
+        Optional<HandshakeFraming.Message> whole =
+                HandshakeFraming.decode(WireFormat.HELLO_MAGIC, bodyLimit(), received);
+        if (whole.isEmpty() || !isPadding(whole.get().body())) {
+            return whole;
+        }
+        wasPadded = true;
+        received.discardReadBytes();
+        return nextMessage(in);
+    }
+
+    /** The longest body of the message that is being received. Only padding and a crash report can be longer than a request. */
     private int bodyLimit() {
         if (challenged != null) {
             return WireFormat.PROOF_LIMIT;
@@ -171,7 +183,15 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
         if (!body.isReadable() || SignedCrashReport.isPurpose(body.getByte(body.readerIndex()))) {
             return SignedCrashReport.BODY_LIMIT_BYTES;
         }
+        if (isPadding(body)) {
+            return HandshakePadding.BODY_LIMIT_BYTES;
+        }
         return isReport(body) ? CrashReport.BODY_LIMIT_BYTES : WireFormat.BODY_LIMIT;
+    }
+
+    /** Only the first message may be padding. */
+    private boolean isPadding(ByteBuf body) {
+        return !wasPadded && challenged == null && HandshakePadding.is(body);
     }
 
     private boolean isReport(ByteBuf body) {

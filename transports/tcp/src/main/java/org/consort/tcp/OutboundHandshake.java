@@ -56,6 +56,7 @@ final class OutboundHandshake extends ChannelInboundHandlerAdapter implements Di
             Unpooled.buffer(ANSWER_READ_BYTES, 2 * (WireFormat.HEADER_BYTES + WireFormat.PROOF_LIMIT));
     private @Nullable Channel channel;
     private @Nullable Future<?> timer;
+    private boolean isPadded;
     private boolean done;
 
     OutboundHandshake(TransportContext transportContext, EventLoop loop, Target target, Outcome outcome) {
@@ -71,8 +72,7 @@ final class OutboundHandshake extends ChannelInboundHandlerAdapter implements Di
     public void start() {
         transportContext.counters().dials.increment();
         int millis = transportContext.settings().links().handshakeMillis();
-        timer = loop.schedule(
-                () -> fail(Refusal.SILENT, "no answer within " + millis + " ms"), millis, TimeUnit.MILLISECONDS);
+        timer = loop.schedule(() -> timedOut(millis), millis, TimeUnit.MILLISECONDS);
         Optional<Endpoint> endpoint = Endpoint.parse(address).filter(e -> e.port() > 0);
         if (endpoint.isEmpty()) {
             fail(Refusal.NO_ADDRESS, "'" + address + "' is no address; it must be host:port or [IPv6]:port");
@@ -81,6 +81,13 @@ final class OutboundHandshake extends ChannelInboundHandlerAdapter implements Di
         transportContext
                 .resolver()
                 .resolve(endpoint.get(), loop, new Resolver.Answer(this::connect, why -> fail(Refusal.SILENT, why)));
+    }
+
+    private void timedOut(int millis) {
+        String hint = isPadded
+                ? " after it had connected: the node hangs, or the network drops large packets (check the MTU)"
+                : "";
+        fail(Refusal.SILENT, "no answer within " + millis + " ms" + hint);
     }
 
     @Override
@@ -176,6 +183,11 @@ final class OutboundHandshake extends ChannelInboundHandlerAdapter implements Di
     }
 
     private void sayHello(Channel dialled) {
+        if (!request.greet() && dialled.localAddress() instanceof InetSocketAddress local) {
+            Optional<ByteBuf> padding = HandshakePadding.from(local.getAddress());
+            isPadded = padding.isPresent();
+            padding.ifPresent(dialled::write);
+        }
         ByteBuf body = request.body().writeBytes(dialerProof.opening());
         dialerProof.said(ByteBufUtil.getBytes(body));
         dialled.writeAndFlush(HandshakeFraming.encode(WireFormat.HELLO_MAGIC, body));

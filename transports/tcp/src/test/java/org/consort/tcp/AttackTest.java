@@ -135,6 +135,20 @@ class AttackTest {
     }
 
     @Test
+    void padding_is_accepted_once_before_a_request() throws Exception {
+        ByteBuf request = wire(request("g", new MemberId("padded", 1), B));
+        try (Socket socket = dial()) {
+            send(socket, Unpooled.copiedBuffer(HandshakePadding.of(9001), request));
+            assertEquals(Optional.empty(), response(socket).refusal());
+        }
+        try (Socket socket = dial()) {
+            send(socket, Unpooled.copiedBuffer(HandshakePadding.of(100), HandshakePadding.of(100), request));
+            assertTrue(closed(socket));
+        }
+        Nodes.until("it is counted", () -> Nodes.counter(victim, "handshakes.bad") == 1);
+    }
+
+    @Test
     void a_crash_report_of_any_wrong_length_is_not_answered() {
         byte[] report = a.crashReport(new byte[Channel.REPORT_LIMIT_BYTES]).orElseThrow();
         CrashReportAttacks.sendWrongLengths(victim.address(), report);

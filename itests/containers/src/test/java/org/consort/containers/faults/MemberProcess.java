@@ -80,6 +80,16 @@ final class MemberProcess {
         ask("start writing");
     }
 
+    /** The name of the oldest member of the view. */
+    String oldest() {
+        return ask("oldest");
+    }
+
+    /** Submits a message that needs several packets, and does not wait for it. */
+    void submitLargeMessage() {
+        ask("submit large message");
+    }
+
     /** Makes the group's state 10 MB larger. */
     void writeLargeRows() {
         ask("write large rows");

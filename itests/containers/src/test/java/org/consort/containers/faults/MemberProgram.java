@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -100,6 +101,9 @@ final class MemberProgram {
     private String answer(String command) throws Exception {
         return switch (command) {
             case "state" -> state();
+            case "oldest" -> group.view().members().get(0).name();
+            case "submit large message" ->
+                group.submit(ByteBuffer.allocate(LARGE_ROW_BYTES)).toString();
             case "why" -> group.why();
             case "rows" -> rows();
             case "stop writing" -> {

@@ -1,5 +1,6 @@
 package org.consort.containers.faults;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.consort.containers.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,6 +172,40 @@ class NetworkFaultsTest {
             group.network.allowAll(host);
         }
 
+        group.awaitOneGroup();
+    }
+
+    /** Each new link once carried a few heartbeats. So the oldest member kept coordinating, and was admitted again. */
+    @Test
+    void the_oldest_member_stays_out_while_its_large_packets_are_dropped() throws Exception {
+        MultiHostGroup group = groupOf(3);
+        int oldest = Integer.parseInt(group.member(1).oldest().substring(1));
+        List<Integer> others = IntStream.rangeClosed(1, 3)
+                .filter(host -> host != oldest)
+                .boxed()
+                .toList();
+        int logged = MultiHostGroup.log(oldest).length();
+        for (int other : others) {
+            group.network.dropLargePackets(other, oldest, 1000);
+        }
+        MemberProcess healthy = group.member(others.get(0));
+        group.member(oldest).submitLargeMessage();
+        healthy.submitLargeMessage();
+
+        String two = "ACTIVE n" + others.get(0) + ",n" + others.get(1);
+        Await.until(two, () -> healthy.state().equals(two), healthy::why);
+        healthy.writeLargeRows();
+        MemberProcess faulty = group.member(oldest);
+        Await.until(
+                "the cause is named",
+                () -> MultiHostGroup.log(oldest).substring(logged).contains("check the MTU"),
+                faulty::why);
+        assertEquals(two, healthy.state());
+
+        healthy.deleteLargeRows();
+        for (int host = 1; host <= 3; host++) {
+            group.network.allowAll(host);
+        }
         group.awaitOneGroup();
     }
 
