@@ -113,7 +113,11 @@ final class CrashReports {
                     .after(RETRY_NANOS, () -> local.host.executors().storage().execute(this::read));
             return;
         } catch (IOException e) {
-            LOG.warn("CONSORT-H410 group={} the last view in {} can't be read", local.name(), disk.where(), e);
+            LOG.warn(
+                    "CONSORT-H410 group={} the last view in {} can't be read: {}",
+                    local.name(),
+                    disk.where(),
+                    e.toString());
             isDamaged = true;
         }
         Optional<LastView> last =
@@ -122,7 +126,11 @@ final class CrashReports {
         boolean forgets = isDamaged;
         local.execute(() -> {
             reading = false;
-            local.host.group().notes.forgets(forgets);
+            // An earlier incarnation in this process may have passed the members on.
+            local.host
+                    .group()
+                    .notes
+                    .forgets(forgets && local.host.group().notes.others().isEmpty());
             last.ifPresent(this::follows);
             if (wasInNone && local.host.group().notes.remembered().isEmpty()) {
                 local.host.group().notes.remembers(List.of(local.self.name()));
@@ -445,7 +453,7 @@ final class CrashReports {
             return true;
         }
         try {
-            file.delete();
+            file.discard();
             return true;
         } catch (IOException e) {
             LOG.warn(

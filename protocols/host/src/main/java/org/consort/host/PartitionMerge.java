@@ -222,6 +222,9 @@ final class PartitionMerge {
         } else {
             return;
         }
+        // The answer needs the digest of the asker's view. No heartbeat may have named that view yet.
+        from.toldLine = theirs.line();
+        from.toldNumber = theirs.number();
         FrameWriter grant = ours(from).write(new FrameWriter().int64(theirs.line()));
         local.sender.send(from.id, FrameKind.YIELD_GRANT, grant, nowNanos);
     }

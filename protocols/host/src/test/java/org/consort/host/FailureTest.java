@@ -100,6 +100,24 @@ class FailureTest {
         assertInstanceOf(Outcome.Rejected.class, kept.join());
     }
 
+    /** The others then learn its view only from its request to yield. */
+    @Test
+    void a_member_that_is_excluded_before_its_first_heartbeat_has_not_diverged() {
+        TestCluster cluster = new TestCluster("a", "b", "c");
+        cluster.network.withoutHeartbeats.add("c");
+        cluster.startAll("a", "b", "c");
+        MemberId first = cluster.group("c").self();
+        cluster.transport("c").pause();
+        cluster.awaitTogether("a", "b");
+        ((HostedGroup) cluster.group("c")).local().orElseThrow().membership.excluded("as a protocol reports it");
+        cluster.transport("c").resume();
+
+        String log = logOf(() -> cluster.network.await(
+                "c rejoins", () -> !cluster.group("c").self().equals(first)));
+
+        assertTrue(log.contains("ends=EXCLUDED"), log);
+    }
+
     @Test
     void a_minority_is_blocked_and_says_so() {
         TestCluster cluster = new TestCluster("a", "b", "c");
@@ -237,7 +255,7 @@ class FailureTest {
 
             cluster.submit(other, "alone");
             assertEquals(Group.State.LEFT, cluster.group(failing).state());
-            assertTrue(cluster.group(failing).why().contains("planted"), cluster.standing());
+            assertTrue(cluster.group(failing).why().matches(".*model .* has thrown .*planted.*"), cluster.standing());
             assertTrue(
                     log.lines().anyMatch(line -> line.matches(".*CONSORT-H111.* member=" + failing + ".*planted")),
                     log);

@@ -156,8 +156,9 @@ class GroupIdentityTest {
     }
 
     /** It can't know who may have the group's state. */
-    @Test
-    void a_node_whose_last_view_is_damaged_founds_no_second_group() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_whose_last_view_is_damaged_or_gone_founds_no_second_group(boolean isGone) throws IOException {
         TestCluster cluster = new TestCluster("a");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b");
@@ -179,6 +180,9 @@ class GroupIdentityTest {
                     content[i] ^= 1;
                 }
                 Files.write(file, content);
+                if (isGone) {
+                    Files.delete(file);
+                }
             }
         }
         Group a = cluster.start("a");

@@ -31,6 +31,9 @@ final class TestNetwork {
 
     final Map<String, TestTransport> transports = new TreeMap<>();
     final TestReporters reporters = new TestReporters(this);
+    /** The nodes whose heartbeats never arrive. */
+    final Set<String> withoutHeartbeats = new HashSet<>();
+
     private final Set<String> cuts = new HashSet<>();
     private final Set<String> refused = new HashSet<>();
     private final Set<String> strangers = new HashSet<>();

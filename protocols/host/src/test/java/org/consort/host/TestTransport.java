@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
+import org.consort.host.wire.FrameKind;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -307,9 +308,13 @@ final class TestTransport implements Transport {
                 link.choked = true;
                 return Offer.BUSY;
             }
-            link.flying++;
             ByteBuffer copy = ByteBuffer.allocate(frame.length());
             frame.writeTo(copy);
+            if (copy.get(0) == FrameKind.HEARTBEAT
+                    && network.withoutHeartbeats.contains(request.self().name())) {
+                return Offer.ACCEPTED;
+            }
+            link.flying++;
             TestChannel target = link.to;
             network.afterLatency(() -> {
                 landed(to, link);

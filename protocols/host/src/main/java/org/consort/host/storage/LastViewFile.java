@@ -13,6 +13,8 @@ import org.consort.host.wire.LastView;
 import org.consort.spi.protocol.BadFrame;
 import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The last view of this node's member, on disk. Each change is appended to a file as {@code length 4 | crc 4 | }{@link LastView}, and the last one
@@ -21,7 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LastViewFile {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LastViewFile.class);
     private static final String PREFIX = "view-";
+    /** An empty file, which needs no space. It exists while other nodes may have the group's state, and so shows that a view is missing. */
+    private static final String MARK = "has-view";
+
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int LIMIT_BYTES = 1 << 20;
 
@@ -29,6 +35,7 @@ public final class LastViewFile {
     private Disk.@Nullable Appender file;
     private int length;
     private boolean written;
+    private Optional<Boolean> isMarked = Optional.empty();
 
     /** Nothing is written yet. */
     public LastViewFile(Disk disk) {
@@ -38,7 +45,7 @@ public final class LastViewFile {
     /**
      * The last view that an earlier incarnation or process has written here.
      *
-     * @throws IOException if there was one that can't be read any more
+     * @throws IOException if there was one that can't be read any more, or that could not be written
      */
     public static Optional<LastView> read(Disk disk) throws IOException {
         List<String> files = names(disk);
@@ -52,6 +59,9 @@ public final class LastViewFile {
             if (last.isEmpty() && isWhole(content)) {
                 throw new IOException(files.get(i) + " is damaged");
             }
+        }
+        if (last.isEmpty() && disk.names().contains(MARK)) {
+            throw new IOException("it could not be written, or was deleted");
         }
         return last;
     }
@@ -109,17 +119,40 @@ public final class LastViewFile {
         return (int) crc.getValue();
     }
 
-    /** Writes another last view. It is stable when this returns. After an exception, {@link #delete} has to follow. */
+    /** Writes another last view. It is stable when this returns. After an exception, {@link #discard} has to follow. */
     public void write(LastView last) throws IOException {
+        boolean hasOthers = !last.others().isEmpty();
         try {
             append(last);
         } catch (IOException e) {
+            mark(hasOthers);
             if (!written) {
                 throw e;
             }
             // The earlier views are out of date. On a full disk, this one takes their space.
-            delete();
+            discard();
             append(last);
+        }
+        mark(hasOthers);
+    }
+
+    /** A failure is no reason to discard a view. The next call tries again. */
+    private void mark(boolean wanted) {
+        if (isMarked.equals(Optional.of(wanted))) {
+            return;
+        }
+        try {
+            if (disk.names().contains(MARK) != wanted) {
+                if (wanted) {
+                    disk.create(MARK).close();
+                } else {
+                    disk.delete(MARK);
+                }
+                disk.forceNames();
+            }
+            isMarked = Optional.of(wanted);
+        } catch (IOException e) {
+            LOG.debug("{} in {} can't be changed", MARK, disk.where(), e);
         }
     }
 
@@ -166,8 +199,14 @@ public final class LastViewFile {
         return written;
     }
 
-    /** Deletes everything that was written, so that nobody relies on it. */
+    /** Deletes everything, as if this node had never been in the group. */
     public void delete() throws IOException {
+        mark(false);
+        discard();
+    }
+
+    /** Deletes the views that were written, so that nobody relies on them. {@link #read} reports that they are missing. */
+    public void discard() throws IOException {
         close();
         List<String> all = names(disk);
         for (String name : all) {

@@ -103,6 +103,8 @@ class LastViewFileTest {
         Files.write(only(), damaged);
         assertThrows(IOException.class, () -> LastViewFile.read(disk));
 
+        // The mark is made only after the first view is stable.
+        Files.delete(directory.resolve("has-view"));
         for (int length = 0; length < good.length / 2; length++) {
             Files.write(only(), Arrays.copyOf(good, length));
             assertEquals(Optional.empty(), LastViewFile.read(disk), "never written to its end");
@@ -116,6 +118,19 @@ class LastViewFileTest {
         file.write(view(1));
         assertTrue(file.hasWritten());
         file.delete();
+        assertEquals(Optional.empty(), LastViewFile.read(disk));
+    }
+
+    /** Without the mark, the node could found another group. */
+    @Test
+    void a_view_that_was_discarded_is_no_missing_one_unless_the_node_was_alone() throws IOException {
+        LastViewFile file = new LastViewFile(disk);
+        file.write(view(1));
+        file.discard();
+        assertThrows(IOException.class, () -> LastViewFile.read(disk));
+
+        file.write(new LastView(view(2).report(), List.of(), List.of(), false));
+        file.discard();
         assertEquals(Optional.empty(), LastViewFile.read(disk));
     }
 }
