@@ -25,7 +25,7 @@ public final class LastViewFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastViewFile.class);
     private static final String PREFIX = "view-";
-    /** An empty file, which needs no space. It exists while other nodes may have the group's state, and so shows that a view is missing. */
+    /** An empty file, which needs no space. It exists while the last view would keep this node from founding the group, and so shows that a view is missing. */
     private static final String MARK = "has-view";
 
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
@@ -121,16 +121,14 @@ public final class LastViewFile {
 
     /** Writes another last view. It is stable when this returns. After an exception, {@link #discard} has to follow. */
     public void write(LastView last) throws IOException {
-        boolean hasOthers = !last.others().isEmpty();
+        boolean hasOthers = !last.others().isEmpty() && !last.left();
         try {
             append(last);
         } catch (IOException e) {
+            // The earlier views are out of date. On a full disk, the mark and this view take their space.
             mark(hasOthers);
-            if (!written) {
-                throw e;
-            }
-            // The earlier views are out of date. On a full disk, this one takes their space.
             discard();
+            mark(hasOthers);
             append(last);
         }
         mark(hasOthers);

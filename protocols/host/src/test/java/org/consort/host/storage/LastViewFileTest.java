@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consort.MemberId;
+import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.JvmDisk;
 import org.consort.host.wire.CrashReport;
 import org.consort.host.wire.LastView;
@@ -132,5 +134,33 @@ class LastViewFileTest {
         file.write(new LastView(view(2).report(), List.of(), List.of(), false));
         file.discard();
         assertEquals(Optional.empty(), LastViewFile.read(disk));
+    }
+
+    @Test
+    void a_node_that_has_left_in_good_order_needs_no_view() throws IOException {
+        write(1);
+        LastViewFile file = new LastViewFile(disk);
+        file.write(new LastView(view(1).report(), List.of("b"), List.of(), true));
+        file.discard();
+
+        assertEquals(Optional.empty(), LastViewFile.read(disk));
+    }
+
+    /** The earlier view would allow the node to found the group. */
+    @Test
+    void an_earlier_view_does_not_count_if_the_disk_has_no_inode_left_for_the_next() throws IOException {
+        new LastViewFile(disk).write(new LastView(view(1).report(), List.of("b"), List.of(), true));
+        int inodes = disk.names().size();
+        Disk full = (Disk) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("create") && disk.names().size() >= inodes) {
+                        throw new IOException("no space left on device");
+                    }
+                    return method.invoke(disk, arguments);
+                });
+
+        assertThrows(IOException.class, () -> new LastViewFile(full).write(view(2)));
+
+        assertThrows(IOException.class, () -> LastViewFile.read(disk));
     }
 }
