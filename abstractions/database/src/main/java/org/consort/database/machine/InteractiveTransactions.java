@@ -126,12 +126,14 @@ final class InteractiveTransactions {
 
     private <T> void retry(Optional<Turn> turn, TransactionRecorder recorder, int left, Attempt<T> of) {
         registry.counters().retries.increment();
-        if (turn.isPresent() && !turn.get().isOver().get()) {
-            attempt(turn, left, of);
+        Duration lease = turn.map(Turn::lease).orElse(FIRST_TURN);
+        if (turn.isPresent() && turn.get().isOver().getAndSet(true)) {
+            lease = lease.multipliedBy(2);
         } else {
-            Duration lease = turn.map(last -> last.lease().multipliedBy(2)).orElse(FIRST_TURN);
-            awaitTurn(recorder.touched(), lease.compareTo(LONGEST_TURN) < 0 ? lease : LONGEST_TURN, left, of);
+            // It may lose to plain writes again and again. Those that wait go first.
+            turn.ifPresent(own -> unlock(own.grant()));
         }
+        awaitTurn(recorder.touched(), lease.compareTo(LONGEST_TURN) < 0 ? lease : LONGEST_TURN, left, of);
     }
 
     private <T> void awaitTurn(List<LockRequest.Scope> scopes, Duration lease, int left, Attempt<T> of) {

@@ -221,9 +221,14 @@ final class TransactionExecutor {
     }
 
     private static void checkTurn(RowKey rowKey) {
-        if (rowKey.table().turns.anyOver(rowKey.key(), scope -> scope.hold().isHeld())) {
+        if (rowKey.table().turns.anyOver(rowKey.key(), scope -> scope.hold().isHeld() && !isWholeTable(scope))) {
             throw conflict(rowKey.table(), rowKey.key(), "it is the turn of another transaction");
         }
+    }
+
+    /** Such a turn may stand for many single rows. It must not stop the writers of all others. */
+    private static boolean isWholeTable(LockScope scope) {
+        return scope.from().length == 0 && scope.to().isEmpty();
     }
 
     private void checkQuotas() {

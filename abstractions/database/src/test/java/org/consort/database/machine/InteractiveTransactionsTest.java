@@ -113,11 +113,7 @@ class InteractiveTransactionsTest {
     void a_fast_transaction_queues_behind_a_slow_one_that_has_its_turn() {
         List<CompletableFuture<Reply<Boolean>>> fast = new ArrayList<>();
         var slow = update(run -> {
-            fast.add(b.transact(session -> {
-                boolean exists = session.get("t", X).isPresent();
-                session.put("t", X, new byte[2]);
-                return exists;
-            }));
+            fast.add(write(X));
             cluster.settle();
         });
 
@@ -138,5 +134,46 @@ class InteractiveTransactionsTest {
     @SuppressWarnings("unchecked")
     private static <T extends Throwable> Object throwUnchecked(Throwable any) throws T {
         throw (T) any;
+    }
+
+    @Test
+    void a_transaction_that_loses_to_plain_writes_lets_the_next_one_go_first() {
+        List<CompletableFuture<Reply<Boolean>>> waiting = new ArrayList<>();
+        var losing = update(run -> {
+            if (run == 2) {
+                waiting.add(write(X));
+            } else if (run == 3) {
+                cluster.settled(waiting.get(0)).orThrow();
+                return;
+            }
+            overwrite();
+        });
+
+        assertEquals(3, cluster.settled(losing).orThrow());
+    }
+
+    @Test
+    void a_turn_for_too_many_rows_to_name_does_not_stop_writers_of_other_rows() {
+        var large = a.transact(session -> {
+            session.get("t", X);
+            IntStream.range(0, LockRequest.SCOPES).forEach(i -> session.get("t", Key.of("row" + i)));
+            if (++runs == 1) {
+                overwrite();
+            } else {
+                cluster.settled(write(Key.of("other"))).orThrow();
+            }
+            session.put("t", X, new byte[1]);
+            return runs;
+        });
+
+        assertEquals(2, cluster.settled(large).orThrow());
+    }
+
+    private CompletableFuture<Reply<Boolean>> write(Key key) {
+        return b.transact(session -> {
+            boolean exists = session.get("t", key).isPresent();
+            session.put("t", key, new byte[2]);
+            return exists;
+        });
     }
 }
