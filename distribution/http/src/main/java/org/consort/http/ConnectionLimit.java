@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Connector;
-import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.ServerConnector;
@@ -40,16 +39,16 @@ final class ConnectionLimit implements ConnectorFactory {
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final int most;
-    private final HttpConfiguration.Customizer gate;
+    private final HttpListener listener;
     /** Connections that have not passed the access check yet, by the client's address. */
     private final Map<SocketAddress, Connection> unchecked = new ConcurrentHashMap<>();
 
     private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
-    /** @param gate sees each request before Felix HTTP does */
-    ConnectionLimit(int most, HttpConfiguration.Customizer gate) {
+    /** @param listener sees each request before Felix HTTP does */
+    ConnectionLimit(int most, HttpListener listener) {
         this.most = most;
-        this.gate = gate;
+        this.listener = listener;
     }
 
     /** As many connections as the heap allows, and on Linux at most half of the file descriptors. */
@@ -81,7 +80,8 @@ final class ConnectionLimit implements ConnectorFactory {
         connector
                 .getConnectionFactory(HttpConnectionFactory.class)
                 .getHttpConfiguration()
-                .addCustomizer(gate);
+                .addCustomizer(listener);
+        listener.starting();
         connector.getSelectorManager().addEventListener(limit);
         connector.addEventListener(new Connection.Listener() {
             @Override

@@ -6,9 +6,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Hashtable;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -48,8 +50,7 @@ final class HttpListener implements HttpConfiguration.Customizer {
     private final BundleContext bundles;
     private final ConfigurationAdmin configurations;
     private final ManagedService server;
-    private final CountDownLatch started = new CountDownLatch(1);
-    private Optional<ServiceRegistration<?>> marker = Optional.empty();
+    private volatile Future<?> started = new CompletableFuture<>();
     private volatile boolean closing;
 
     /** @param server the service through which Felix HTTP gets its configuration */
@@ -68,17 +69,27 @@ final class HttpListener implements HttpConfiguration.Customizer {
         closeStartupServer();
         refuseIfTaken(settings);
         configurations.getConfiguration(PID, "?").update(new Hashtable<>(felix(settings)));
-        // Felix Config Admin calls managed services in order, so it calls a new one when Felix HTTP has started.
-        marker = Optional.of(bundles.registerService(
+    }
+
+    /** Felix HTTP is starting, in the thread of Config Admin. It has opened its port, and has yet to find its servlets. */
+    void starting() {
+        started = pendingUpdates();
+    }
+
+    /** Felix Config Admin calls managed services in order, so it calls a new one after all earlier updates. */
+    private Future<?> pendingUpdates() {
+        CompletableFuture<Boolean> called = new CompletableFuture<>();
+        ServiceRegistration<?> marker = bundles.registerService(
                 ManagedService.class,
-                none -> started.countDown(),
-                new Hashtable<>(Map.of(Constants.SERVICE_PID, HttpListener.class.getName()))));
+                none -> called.complete(true),
+                new Hashtable<>(Map.of(Constants.SERVICE_PID, HttpListener.class.getName())));
+        return called.thenRun(marker::unregister);
     }
 
     /** Refuses requests while Felix HTTP starts or stops. Its port is open then, and it would answer with status 404. */
     @Override
     public Request customize(Request request, HttpFields.Mutable responseHeaders) {
-        if (closing || started.getCount() > 0) {
+        if (closing || !started.isDone()) {
             throw new HttpException.RuntimeException(
                     Problem.UNAVAILABLE, "the server is starting or stopping: try again");
         }
@@ -138,8 +149,7 @@ final class HttpListener implements HttpConfiguration.Customizer {
         closing = true;
         // Felix HTTP must not start or stop in two threads at once. Config Admin reports the deletion in its own
         // thread, perhaps while the bundle of Felix HTTP stops, so nothing may be left to do by then.
-        awaitStart();
-        marker.ifPresent(ServiceRegistration::unregister);
+        awaitPendingUpdates();
         try {
             server.updated(null);
         } catch (ConfigurationException e) {
@@ -148,11 +158,11 @@ final class HttpListener implements HttpConfiguration.Customizer {
         configurations.getConfiguration(PID, "?").delete();
     }
 
-    private void awaitStart() {
+    private void awaitPendingUpdates() {
         try {
-            if (!started.await(START_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("the HTTP server has not started within {} s; it is closed anyway", START_SECONDS);
-            }
+            pendingUpdates().get(START_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.warn("the HTTP server has not started within {} s; it is closed anyway", START_SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.consort.spi.PrivateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,9 +75,10 @@ final class TokenFile {
 
     private static String version(Path file) {
         try {
-            BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-            return now.fileKey() + " " + now.size() + " "
-                    + now.lastModifiedTime().to(TimeUnit.NANOSECONDS);
+            boolean isUnix = file.getFileSystem().supportedFileAttributeViews().contains("unix");
+            return Files.readAttributes(
+                            file, isUnix ? "unix:fileKey,size,lastModifiedTime,mode" : "size,lastModifiedTime")
+                    .toString();
         } catch (IOException e) {
             // Reading the file reports the reason.
             return "";

@@ -156,6 +156,8 @@ class AccessFilterTest {
         assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", old));
         assertEquals(PASSED, ask(filter, "GET", next));
 
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+        assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", next));
         Files.delete(file);
         assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", next));
     }
