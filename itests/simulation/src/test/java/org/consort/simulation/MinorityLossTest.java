@@ -67,6 +67,12 @@ class MinorityLossTest {
         RingRuns.ADVERSE.pass(1_841_327_042_436_887L);
     }
 
+    /** Two members were excluded one after the other, and the rest died. Each of the two waited for the other. */
+    @Test
+    void excluded_members_in_different_views_continue_together() {
+        QuorumRuns.ADVERSE.pass(1_841_386_388_729_113L);
+    }
+
     static Stream<Runs> adverse() {
         return Stream.of(RingRuns.ADVERSE, QuorumRuns.ADVERSE, QuorumRuns.DURABLE_ADVERSE);
     }

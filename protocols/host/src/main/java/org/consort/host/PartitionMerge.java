@@ -205,19 +205,21 @@ final class PartitionMerge {
         }
     }
 
-    /** A member of another side asks whether it may yield to this one. One that was excluded is about to give up its state itself. */
+    /**
+     * A member of another side asks whether it may yield to this one. An excluded member is about to give up its state itself, unless it is blocked.
+     * Then it may have the newest copy that is left, and answers those in older views like any blocked member. Otherwise each would wait for the other.
+     */
     void asked(Peer from, Heartbeat theirs, long nowNanos) {
-        if (local.phase() != LocalMember.Phase.MEMBER
-                || from.member
-                || local.membership.excluded().isPresent()
-                || local.isLeaving()) {
+        if (local.phase() != LocalMember.Phase.MEMBER || from.member || local.isLeaving()) {
             return;
         }
+        boolean isExcluded = local.membership.excluded().isPresent();
         if (isSameSide(theirs)) {
-            if (theirs.number() >= local.view().number()) {
+            if (theirs.number() >= local.view().number()
+                    || isExcluded && local.membership.stalled().isEmpty()) {
                 return;
             }
-        } else if (promises.size() < GROUP_LIMIT && ours(from).prevailsOver(theirs)) {
+        } else if (!isExcluded && promises.size() < GROUP_LIMIT && ours(from).prevailsOver(theirs)) {
             promises.put(side(theirs), nowNanos + PROMISE_FACTOR * suspicionNanos);
         } else {
             return;
