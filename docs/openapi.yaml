@@ -665,7 +665,7 @@ paths:
                       additionalProperties: false
                       properties:
                         member: { type: string }
-                        kind: { enum: [SUCCEEDED, FAILED, DISSENTED, LOST, SILENT] }
+                        kind: { enum: [SUCCEEDED, FAILED, DIVERGED, LOST, NO_ANSWER] }
                         text: { type: string }
                         base64: { type: string }
                         reason: { type: string }
@@ -1252,7 +1252,7 @@ components:
         id: { type: string, description: "Of message; by which its submitter had it delivered once" }
         view: { type: integer, description: "Of message; the number of the view in which it was delivered" }
         sender: { type: string, description: "Of message" }
-        level: { enum: [BROADCAST, RELIABLE, ATOMIC], description: "Of message" }
+        level: { enum: [BEST_EFFORT, RELIABLE, ATOMIC], description: "Of message" }
         sha256: { $ref: "#/components/schemas/Hex", description: "Of message; the hash of its bytes" }
         text: { type: string, description: "Of message; its bytes, if they are a text in UTF-8" }
         base64: { type: string, description: "Of message; its bytes, if they are none" }
@@ -1330,7 +1330,7 @@ components:
         receipt: { $ref: "#/components/schemas/Receipt" }
         time: { $ref: "#/components/schemas/Time" }
         sender: { type: string }
-        level: { enum: [BROADCAST, RELIABLE, ATOMIC] }
+        level: { enum: [BEST_EFFORT, RELIABLE, ATOMIC] }
         size: { type: integer, description: "In bytes" }
         text: { type: string }
         base64: { type: string }

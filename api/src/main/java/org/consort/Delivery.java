@@ -3,7 +3,7 @@ package org.consort;
 /** The delivery guarantee of a message. */
 public enum Delivery {
     /** Delivered as soon as a member receives it. It may be lost if its sender crashes. Messages of one sender stay in order. */
-    BROADCAST,
+    BEST_EFFORT,
     /** Delivered by all surviving members or by none. Messages of one sender stay in order. */
     RELIABLE,
     /** As {@link #RELIABLE}, and in the group's total order: the message is an entry of the log, and is acknowledged with a receipt. */

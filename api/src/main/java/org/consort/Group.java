@@ -25,7 +25,7 @@ public interface Group {
          * wait, more are rejected as BUSY.
          */
         BLOCKED,
-        /** Out of the group, because it left or because of an error; {@link Group#why()} says which. Final. */
+        /** Out of the group, because it left or because of an error; {@link Group#stateDetail()} says which. Final. */
         LEFT
     }
 
@@ -39,7 +39,7 @@ public interface Group {
     State state();
 
     /** Why this node is in its state, as a message for operators: what happened, why, and what to do. Empty if there is nothing to report. */
-    String why();
+    String stateDetail();
 
     /**
      * The last view that was installed at this node.
@@ -106,10 +106,10 @@ public interface Group {
      *
      * @throws IllegalArgumentException if the group does not have this model; names the models that it has
      */
-    <T> T abstraction(Class<T> type);
+    <T> T get(Class<T> type);
 
     /** The stack of the epoch that this node is in. Before the node is in the group, the stack that is configured. */
-    Stack stack();
+    ProtocolStack stack();
 
     /**
      * Changes the stack of the running group: to another protocol, other settings of the same protocol, or another transport. Every member must
@@ -118,7 +118,7 @@ public interface Group {
      *
      * @return completes on the callback thread, never exceptionally
      */
-    CompletableFuture<StackOutcome> changeStack(Stack stack);
+    CompletableFuture<StackOutcome> changeStack(ProtocolStack stack);
 
     /**
      * Forces the group to continue with a stack when its protocol can't order anything any more, because too many members have crashed or can't be
@@ -132,7 +132,7 @@ public interface Group {
      *
      * @return completes on the callback thread, never exceptionally: {@link StackOutcome.Forced} if the group continues
      */
-    CompletableFuture<StackOutcome> changeStack(Stack stack, Force force);
+    CompletableFuture<StackOutcome> changeStack(ProtocolStack stack, Force force);
 
     /** The group's counters, gauges and settings, sorted by name. */
     Map<String, String> statistics();

@@ -28,12 +28,12 @@ public interface GroupListener {
     /**
      * The state of this node in the group has changed, or an active member has something else to report, for example that its disk fails.
      *
-     * @param why see {@link Group#why}
+     * @param why see {@link Group#stateDetail}
      */
     default void onState(Group.State state, String why) {}
 
     /** The log continues in a new epoch with another stack. This happens at the same position of the log at every member. */
-    default void onStack(Stack stack, long epoch) {}
+    default void onStack(ProtocolStack stack, long epoch) {}
 
     /**
      * This node suspects that a member has failed, because nothing comes from it or it makes no progress; or it no longer suspects that. The

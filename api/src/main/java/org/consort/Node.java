@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import org.consort.spi.NodeFactory;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 
 /**
  * One running Consort process. In an OSGi container nodes are created from configuration. In a plain JVM, create one like this:
@@ -33,7 +33,7 @@ public interface Node extends AutoCloseable {
      * @throws java.io.UncheckedIOException if the transport can't open its port
      * @throws IllegalStateException if the node has already joined a group of this name
      */
-    Group join(GroupSettings settings, AbstractionFactory... abstractions);
+    Group join(GroupSettings settings, ModelFactory... abstractions);
 
     /** The groups that this node has joined. */
     Collection<Group> groups();

@@ -8,7 +8,7 @@ public sealed interface Outcome {
     /**
      * The submission is in the log, once, at every member of this and of all later views.
      *
-     * <p>A message of level {@link Delivery#BROADCAST} or {@link Delivery#RELIABLE} is not an entry of the log: its receipt has the index of the
+     * <p>A message of level {@link Delivery#BEST_EFFORT} or {@link Delivery#RELIABLE} is not an entry of the log: its receipt has the index of the
      * entry before it.
      *
      * @param receipt the position in the log

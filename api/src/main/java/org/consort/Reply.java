@@ -24,7 +24,7 @@ public sealed interface Reply<T> {
      * @param reason why
      * @param detail a message for operators: what happened and what to do
      */
-    record Refused<T>(Refusal reason, String detail) implements Reply<T> {}
+    record Refused<T>(ErrorCode reason, String detail) implements Reply<T> {}
 
     /**
      * The request was not ordered, and never will be. It is safe to try again.
@@ -84,7 +84,7 @@ public sealed interface Reply<T> {
     }
 
     /** Why the model refused it; empty if it did not. */
-    default Optional<Refusal> refusal() {
+    default Optional<ErrorCode> refusal() {
         return this instanceof Refused<T> refused ? Optional.of(refused.reason()) : Optional.empty();
     }
 

@@ -25,7 +25,7 @@ public final class ReplyException extends RuntimeException {
     }
 
     /** Why the model refused it; empty if the request was rejected, or its outcome is unknown. */
-    public Optional<Refusal> refusal() {
+    public Optional<ErrorCode> refusal() {
         return reply.refusal();
     }
 

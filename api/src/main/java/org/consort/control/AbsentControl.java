@@ -26,7 +26,7 @@ public record AbsentControl(Outcome.Rejected refusal, History history, Map<Strin
     }
 
     @Override
-    public Registration register(String rule, Judgement judgement) {
+    public Registration register(String rule, DecisionFunction judgement) {
         throw new IllegalStateException(refusal.detail());
     }
 

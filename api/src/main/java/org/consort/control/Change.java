@@ -17,7 +17,7 @@ import org.consort.spi.Utf8;
  * @param ejectDissenters whether members whose result differs, if the type is deterministic, are ejected from the group
  */
 public record Change(
-        String type, ByteBuffer argument, Target target, Rule rule, Duration limit, boolean ejectDissenters) {
+        String type, ByteBuffer argument, Target target, CommitRule rule, Duration limit, boolean ejectDissenters) {
 
     /** The longest argument, in bytes. */
     public static final int ARGUMENT_LIMIT = 1 << 20;
@@ -46,7 +46,7 @@ public record Change(
 
     /** A change at all members, which commits if all succeed within 30 seconds. */
     public static Change of(String type, ByteBuffer argument) {
-        return new Change(type, argument, Target.all(), Rule.all(), Duration.ofSeconds(30), false);
+        return new Change(type, argument, Target.all(), CommitRule.all(), Duration.ofSeconds(30), false);
     }
 
     /** The same, with a UTF-8 text as the argument. */
@@ -60,7 +60,7 @@ public record Change(
     }
 
     /** The same with another rule. */
-    public Change decidedBy(Rule by) {
+    public Change decidedBy(CommitRule by) {
         return new Change(type, argument, target, by, limit, ejectDissenters);
     }
 

@@ -19,16 +19,16 @@ public non-sealed interface ChangeHandler extends Handler {
      *     Null counts as an empty result.
      * @throws Exception if it can't be done: a failed result, with this exception's message as the reason
      */
-    ByteBuffer prepare(Execution execution) throws Exception;
+    ByteBuffer prepare(ChangeExecution execution) throws Exception;
 
     /**
      * Makes the change permanent. Called at every member, target or not. Use only the execution and the decision's results:
      * a member that joined in the meantime has not prepared the change. Must not fail.
      */
-    default void commit(Execution execution, Decision decision) {}
+    default void commit(ChangeExecution execution, Decision decision) {}
 
     /** Undoes what {@link #prepare} did. Called wherever that was called, even if it failed. Must not fail. */
-    default void rollBack(Execution execution, Decision decision) {}
+    default void rollBack(ChangeExecution execution, Decision decision) {}
 
     /** Whether all targets must come to the same result. Members whose result differs from most are dissenters. */
     default boolean deterministic() {

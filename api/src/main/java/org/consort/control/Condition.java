@@ -35,7 +35,7 @@ public sealed interface Condition {
 
         @Override
         public String toString() {
-            return ConditionText.word(key);
+            return ConditionParser.word(key);
         }
     }
 
@@ -50,7 +50,7 @@ public sealed interface Condition {
 
         @Override
         public String toString() {
-            return ConditionText.word(key) + "=" + ConditionText.word(value);
+            return ConditionParser.word(key) + "=" + ConditionParser.word(value);
         }
     }
 
@@ -112,6 +112,6 @@ public sealed interface Condition {
      * @throws IllegalArgumentException if the text is invalid; the message says where, and what was expected there
      */
     static Condition parse(String text) {
-        return new ConditionText(text).read();
+        return new ConditionParser(text).read();
     }
 }

@@ -8,7 +8,7 @@ import org.consort.Registration;
  * Changes the state of many members as a unit, and records all changes in one order.
  *
  * <p>A change goes through these steps: it gets its position in the log; its targets {@link ChangeHandler#prepare prepare}
- * it; the group agrees on their results; its {@link Rule} decides, the same at every member; all members commit or roll
+ * it; the group agrees on their results; its {@link CommitRule} decides, the same at every member; all members commit or roll
  * back; the history grows by one record. Every change is decided by the time its time limit expires.
  *
  * <p>Get it once, by {@code group.abstraction(Control.class)}: it stays the same for as long as the group is held. Register
@@ -38,13 +38,13 @@ public interface Control {
     Registration register(String type, Handler handler);
 
     /**
-     * Registers a decision function at this node, under a name that {@link Rule#named} refers to, until the registration is
+     * Registers a decision function at this node, under a name that {@link CommitRule#named} refers to, until the registration is
      * closed. It stays registered when the node rejoins.
      *
      * @throws IllegalArgumentException if the name is not a name
      * @throws IllegalStateException if the name is taken
      */
-    Registration register(String rule, Judgement judgement);
+    Registration register(String rule, DecisionFunction judgement);
 
     /**
      * Submits a change whose type is registered at this member. Its argument is copied before the call returns.
@@ -58,7 +58,7 @@ public interface Control {
 
     /**
      * Compares the histories of all members at one log position, without stopping anything. The decision has each member's
-     * head as its result; a member whose head differs has {@link Result.Kind#DISSENTED}.
+     * head as its result; a member whose head differs has {@link Result.Kind#DIVERGED}.
      */
     CompletableFuture<Conclusion> compareHeads();
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param head count and hash of all decided changes, kept or not
  * @param records the newest of them, oldest first, without gaps up to the head
  */
-public record History(Head head, List<HistoryRecord> records) {
+public record History(HistoryHead head, List<HistoryRecord> records) {
 
     /** How two histories relate to each other. */
     public sealed interface Comparison {

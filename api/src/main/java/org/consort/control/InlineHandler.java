@@ -18,5 +18,5 @@ public non-sealed interface InlineHandler extends Handler {
      * @param execution its argument is borrowed for the call
      * @return the result for the submitter; null counts as an empty one
      */
-    ByteBuffer apply(Execution execution);
+    ByteBuffer apply(ChangeExecution execution);
 }

@@ -23,11 +23,11 @@ public record Result(MemberId member, Kind kind, ByteBuffer value, String reason
         /** The target could not. */
         FAILED,
         /** The target prepared it, but its result differs from that of most targets, and the type is deterministic. */
-        DISSENTED,
+        DIVERGED,
         /** The target left the view before it answered. */
         LOST,
         /** The decision was made without the target's answer. */
-        SILENT
+        NO_ANSWER
     }
 
     /** Takes a view of the value. */

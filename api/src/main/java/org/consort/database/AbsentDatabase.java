@@ -50,7 +50,7 @@ public record AbsentDatabase(
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> compareAndPut(String table, Key key, long expected, byte[] value) {
+    public CompletableFuture<Reply<Long>> putIfRevision(String table, Key key, long expected, byte[] value) {
         return rejected();
     }
 
@@ -60,32 +60,32 @@ public record AbsentDatabase(
     }
 
     @Override
-    public CompletableFuture<Reply<Committed>> submit(Transaction transaction) {
+    public CompletableFuture<Reply<CommitResult>> submit(Transaction transaction) {
         return rejected();
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> transact(Session.Body<T> body) {
+    public <T> CompletableFuture<Reply<T>> transact(TransactionContext.Body<T> body) {
         return rejected();
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> transact(LockRequest locks, Session.Body<T> body) {
+    public <T> CompletableFuture<Reply<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
         return rejected();
     }
 
     @Override
-    public CompletableFuture<Reply<Grant>> lock(LockRequest request) {
+    public CompletableFuture<Reply<LockHandle>> lock(LockRequest request) {
         return rejected();
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> unlock(Grant grant) {
+    public CompletableFuture<Reply<Long>> unlock(LockHandle grant) {
         return rejected();
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> renew(Grant grant, Duration lease) {
+    public CompletableFuture<Reply<Long>> renew(LockHandle grant, Duration lease) {
         return rejected();
     }
 
@@ -105,17 +105,17 @@ public record AbsentDatabase(
     }
 
     @Override
-    public Reading now() {
+    public DatabaseSnapshot snapshot() {
         throw absent();
     }
 
     @Override
-    public Reading at(long wanted) {
+    public DatabaseSnapshot snapshotAt(long wanted) {
         throw absent();
     }
 
     @Override
-    public CompletableFuture<Reply<Reading>> latest() {
+    public CompletableFuture<Reply<DatabaseSnapshot>> linearizableSnapshot() {
         return rejected();
     }
 

@@ -15,8 +15,8 @@ import org.consort.ReplyException;
  *
  * <p>Get it by {@code group.abstraction(Database.class)}, or as an OSGi service with the property {@code consort.group}. It
  * stays the same for as long as the group is held. Every write has a <em>revision</em>: the index of its log entry. Reads
- * are either <em>local</em> ({@link #get}, {@link #now}, {@link #at}: they see a prefix of the log at this member, and its
- * revision) or <em>linearizable</em> ({@link #read}, {@link #latest}: they see everything that was acknowledged anywhere
+ * are either <em>local</em> ({@link #get}, {@link #snapshot}, {@link #snapshotAt}: they see a prefix of the log at this member, and its
+ * revision) or <em>linearizable</em> ({@link #read}, {@link #linearizableSnapshot}: they see everything that was acknowledged anywhere
  * before the call).
  *
  * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on the
@@ -32,14 +32,14 @@ public interface Database {
 
     /**
      * Creates a table with a quota of {@link TableInfo#QUOTA_BYTES}. Returns its revision. If the table exists, it stays
-     * as it is, and the request is refused with {@link Refusal#TABLE_EXISTS}.
+     * as it is, and the request is refused with {@link DatabaseError#TABLE_EXISTS}.
      */
     default CompletableFuture<Reply<Long>> create(String table) {
         return create(table, TableInfo.QUOTA_BYTES);
     }
 
     /**
-     * Creates a table. Returns its revision, or {@link Refusal#TABLE_EXISTS}.
+     * Creates a table. Returns its revision, or {@link DatabaseError#TABLE_EXISTS}.
      *
      * @param quotaBytes see {@link TableInfo#bytes}
      * @throws IllegalArgumentException if the name is invalid, or the quota is not from 1 to {@link TableInfo#QUOTA_LIMIT}
@@ -66,30 +66,30 @@ public interface Database {
 
     /**
      * Writes a row if it has this revision (0: if it does not exist). Otherwise the request is refused with
-     * {@link Refusal#CONFLICT}, which names the row's revision.
+     * {@link DatabaseError#CONFLICT}, which names the row's revision.
      *
      * @throws IllegalArgumentException as {@link #put}, and if the revision is negative
      */
-    CompletableFuture<Reply<Long>> compareAndPut(String table, Key key, long revision, byte[] value);
+    CompletableFuture<Reply<Long>> putIfRevision(String table, Key key, long revision, byte[] value);
 
     /** Deletes a row, if it exists. Returns the revision. */
     CompletableFuture<Reply<Long>> delete(String table, Key key);
 
     /** Executes all steps of a transaction, or none, as one log entry. */
-    CompletableFuture<Reply<Committed>> submit(Transaction transaction);
+    CompletableFuture<Reply<CommitResult>> submit(Transaction transaction);
 
     /**
      * Runs an interactive transaction: its body reads before it decides what to write. The body reads one revision, which
      * contains everything that was acknowledged anywhere before the call. The commit checks that what the body has read has
      * not changed. If somebody else has written it in the meantime, the transaction waits until the others that
      * touch the same rows are done, for about a minute at most, and the body runs again, as often as {@code database.transact.attempts}
-     * allows; then the transaction is refused with {@link Refusal#CONFLICT}. If the body throws, the transaction is refused with {@link Refusal#ABORTED}. A transaction that writes nothing needs no
+     * allows; then the transaction is refused with {@link DatabaseError#CONFLICT}. If the body throws, the transaction is refused with {@link DatabaseError#BODY_FAILED}. A transaction that writes nothing needs no
      * log entry.
      *
      * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running body's writes are discarded. A commit
      * that was already submitted may still succeed.
      */
-    <T> CompletableFuture<Reply<T>> transact(Session.Body<T> body);
+    <T> CompletableFuture<Reply<T>> transact(TransactionContext.Body<T> body);
 
     /**
      * Takes the locks, runs the body once, then writes and unlocks in one log entry: all or nothing, even if this member
@@ -97,25 +97,25 @@ public interface Database {
      * everything else throws {@link IllegalArgumentException}. Cancelling works as with {@link #transact(Session.Body)}, and also withdraws the
      * request for the locks. A running body keeps them until it returns.
      */
-    <T> CompletableFuture<Reply<T>> transact(LockRequest locks, Session.Body<T> body);
+    <T> CompletableFuture<Reply<T>> transact(LockRequest locks, TransactionContext.Body<T> body);
 
     // Locks
 
     /**
-     * Requests locks. Completes when all of them are granted, or the request is refused: with {@link Refusal#DEADLOCK},
-     * {@link Refusal#TIMED_OUT}, or {@link Refusal#LOCKED} if it should not wait. The locks are held until they are
+     * Requests locks. Completes when all of them are granted, or the request is refused: with {@link DatabaseError#DEADLOCK},
+     * {@link DatabaseError#TIMED_OUT}, or {@link DatabaseError#LOCKED} if it should not wait. The locks are held until they are
      * released, the lease expires, or this member leaves the view or rejoins. If the reply is unknown, they may be held.
      *
      * <p>To give up, cancel the future itself, not one that depends on it. The request is then withdrawn, also if the locks have just been granted.
      * {@code orTimeout} has the same effect.
      */
-    CompletableFuture<Reply<Grant>> lock(LockRequest request);
+    CompletableFuture<Reply<LockHandle>> lock(LockRequest request);
 
-    /** Releases the locks of one request. Refused with {@link Refusal#STALE_TOKEN} if they are no longer held. */
-    CompletableFuture<Reply<Long>> unlock(Grant grant);
+    /** Releases the locks of one request. Refused with {@link DatabaseError#STALE_TOKEN} if they are no longer held. */
+    CompletableFuture<Reply<Long>> unlock(LockHandle grant);
 
     /** Renews the lease of a lock that is still held: it lasts for this time from now. */
-    CompletableFuture<Reply<Long>> renew(Grant grant, Duration lease);
+    CompletableFuture<Reply<Long>> renew(LockHandle grant, Duration lease);
 
     /** The locks that are held or waited for, as this member knows them, the oldest request first. */
     CompletableFuture<Reply<List<LockInfo>>> locks();
@@ -130,7 +130,7 @@ public interface Database {
      */
     Optional<Row> get(String table, Key key);
 
-    /** A row, linearizable. Refused with {@link Refusal#NO_SUCH_TABLE} if there is no such table. */
+    /** A row, linearizable. Refused with {@link DatabaseError#NO_SUCH_TABLE} if there is no such table. */
     CompletableFuture<Reply<Optional<Row>>> read(String table, Key key);
 
     /**
@@ -138,18 +138,18 @@ public interface Database {
      *
      * @throws ReplyException as {@link #get} does
      */
-    Reading now();
+    DatabaseSnapshot snapshot();
 
     /**
      * The database at a revision.
      *
-     * @throws ReplyException with {@link Refusal#COMPACTED} if the revision is no longer kept; with a rejection if this
-     *     member has not reached it yet: wait for it with {@link #latest}
+     * @throws ReplyException with {@link DatabaseError#COMPACTED} if the revision is no longer kept; with a rejection if this
+     *     member has not reached it yet: wait for it with {@link #linearizableSnapshot}
      */
-    Reading at(long revision);
+    DatabaseSnapshot snapshotAt(long revision);
 
     /** The database, linearizable: with everything that was acknowledged anywhere before this call. */
-    CompletableFuture<Reply<Reading>> latest();
+    CompletableFuture<Reply<DatabaseSnapshot>> linearizableSnapshot();
 
     /** The revision of this member: the last entry of the log that wrote something here. */
     long revision();

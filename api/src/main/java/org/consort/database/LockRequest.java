@@ -9,16 +9,16 @@ import java.util.Optional;
  * A request for locks: all of them are granted at once, or none. Immutable.
  *
  * <p>Requests that exclude each other are granted in the order of the log. A request by an owner that holds nothing can't be
- * part of a deadlock; one that is {@link #heldWith} other locks can.
+ * part of a deadlock; one that is {@link #sameOwnerAs} other locks can.
  *
  * @param scopes what is to be locked; 1 to {@value #SCOPES}
  * @param lease how long it is held at most, from its log position on, unless renewed; empty: until it is released, or the
  *     member leaves
- * @param patience the timeout while it waits; zero: it does not wait; empty: no timeout
+ * @param timeout the timeout while it waits; zero: it does not wait; empty: no timeout
  * @param with a lock that the same owner already holds; empty for a new owner
  */
 public record LockRequest(
-        List<Scope> scopes, Optional<Duration> lease, Optional<Duration> patience, Optional<Grant> with) {
+        List<Scope> scopes, Optional<Duration> lease, Optional<Duration> timeout, Optional<LockHandle> with) {
 
     /** Maximum number of scopes of a request. */
     public static final int SCOPES = 256;
@@ -33,7 +33,7 @@ public record LockRequest(
      * @param range its keys, whether rows exist or not
      * @param exclusive false if others may also lock it, not exclusively; in either case nobody else can write there
      */
-    public record Scope(String table, Range range, boolean exclusive) {}
+    public record Scope(String table, KeyRange range, boolean exclusive) {}
 
     /**
      * Checks the bounds.
@@ -47,7 +47,7 @@ public record LockRequest(
                     "a lock request has 1 to " + SCOPES + " scopes, not " + scopes.size() + ": lock a range instead");
         }
         lease.ifPresent(time -> check("lease", time, Duration.ofMillis(1)));
-        patience.ifPresent(time -> check("timeout", time, Duration.ZERO));
+        timeout.ifPresent(time -> check("timeout", time, Duration.ZERO));
     }
 
     private LockRequest(Scope scope) {
@@ -56,21 +56,21 @@ public record LockRequest(
 
     /** An exclusive lock on a key. */
     public static LockRequest exclusive(String table, Key key) {
-        return exclusive(table, Range.only(key));
+        return exclusive(table, KeyRange.only(key));
     }
 
-    /** An exclusive lock on a range; {@link Range#all} for a whole table. */
-    public static LockRequest exclusive(String table, Range range) {
+    /** An exclusive lock on a range; {@link KeyRange#all} for a whole table. */
+    public static LockRequest exclusive(String table, KeyRange range) {
         return new LockRequest(new Scope(table, range, true));
     }
 
     /** A shared lock on a key. */
     public static LockRequest shared(String table, Key key) {
-        return shared(table, Range.only(key));
+        return shared(table, KeyRange.only(key));
     }
 
-    /** A shared lock on a range; {@link Range#all} for a whole table. */
-    public static LockRequest shared(String table, Range range) {
+    /** A shared lock on a range; {@link KeyRange#all} for a whole table. */
+    public static LockRequest shared(String table, KeyRange range) {
         return new LockRequest(new Scope(table, range, false));
     }
 
@@ -78,22 +78,22 @@ public record LockRequest(
     public LockRequest and(LockRequest other) {
         List<Scope> all = new ArrayList<>(scopes);
         all.addAll(other.scopes);
-        return new LockRequest(all, lease, patience, with);
+        return new LockRequest(all, lease, timeout, with);
     }
 
     /** The same with a lease. */
     public LockRequest lease(Duration time) {
-        return new LockRequest(scopes, Optional.of(time), patience, with);
+        return new LockRequest(scopes, Optional.of(time), timeout, with);
     }
 
     /** The same with a timeout. */
-    public LockRequest waitAtMost(Duration time) {
+    public LockRequest timeout(Duration time) {
         return new LockRequest(scopes, lease, Optional.of(time), with);
     }
 
     /** The same for the owner of a lock that is held. */
-    public LockRequest heldWith(Grant grant) {
-        return new LockRequest(scopes, lease, patience, Optional.of(grant));
+    public LockRequest sameOwnerAs(LockHandle grant) {
+        return new LockRequest(scopes, lease, timeout, Optional.of(grant));
     }
 
     private static void check(String what, Duration time, Duration least) {

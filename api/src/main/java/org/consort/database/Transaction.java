@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param lock the lock under which it writes; without one, it writes only what nobody has locked
  * @param unlocks whether the transaction also releases the lock, if it is executed
  */
-public record Transaction(List<Step> steps, Optional<Grant> lock, boolean unlocks) {
+public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock, boolean unlocks) {
 
     /** Maximum number of steps. */
     public static final int STEPS = 4096;
@@ -50,15 +50,15 @@ public record Transaction(List<Step> steps, Optional<Grant> lock, boolean unlock
     }
 
     /** Starts a transaction. */
-    public static Builder of() {
+    public static Builder builder() {
         return new Builder();
     }
 
-    private static long bytesOf(Step step) {
-        if (step instanceof Step.Put put) {
+    private static long bytesOf(TransactionStep step) {
+        if (step instanceof TransactionStep.Put put) {
             return (long) put.key().length() + put.value().remaining();
         }
-        return step instanceof Step.IfValue value
+        return step instanceof TransactionStep.IfValue value
                 ? (long) value.key().length() + value.value().remaining()
                 : Key.LIMIT / 16;
     }
@@ -66,15 +66,15 @@ public record Transaction(List<Step> steps, Optional<Grant> lock, boolean unlock
     /** Collects steps. For one thread. */
     public static final class Builder {
 
-        private final List<Step> steps = new ArrayList<>();
-        private Optional<Grant> lock = Optional.empty();
+        private final List<TransactionStep> steps = new ArrayList<>();
+        private Optional<LockHandle> lock = Optional.empty();
         private boolean unlocks;
 
         private Builder() {}
 
         /** Continues only if the row has this revision; 0 if the row must not exist. */
         public Builder ifRevision(String table, Key key, long revision) {
-            return add(new Step.IfRevision(table, checked(key), checked(revision)));
+            return add(new TransactionStep.IfRevision(table, checked(key), checked(revision)));
         }
 
         /** Continues only if there is no such row. */
@@ -84,12 +84,12 @@ public record Transaction(List<Step> steps, Optional<Grant> lock, boolean unlock
 
         /** Continues only if the row exists and has this value. */
         public Builder ifValue(String table, Key key, byte[] value) {
-            return add(new Step.IfValue(table, checked(key), checked(value)));
+            return add(new TransactionStep.IfValue(table, checked(key), checked(value)));
         }
 
         /** Continues only if nothing in the range was written after this revision, and the history still reaches back to it. */
-        public Builder ifUnchanged(String table, Range range, long since) {
-            return add(new Step.IfUnchanged(table, range, checked(since)));
+        public Builder ifUnchanged(String table, KeyRange range, long since) {
+            return add(new TransactionStep.IfUnchanged(table, range, checked(since)));
         }
 
         /**
@@ -98,7 +98,7 @@ public record Transaction(List<Step> steps, Optional<Grant> lock, boolean unlock
          * @throws IllegalArgumentException if the key is empty or the value larger than {@link #VALUE_BYTES}
          */
         public Builder put(String table, Key key, byte[] value) {
-            return add(new Step.Put(table, checked(key), checked(value), Optional.empty()));
+            return add(new TransactionStep.Put(table, checked(key), checked(value), Optional.empty()));
         }
 
         /**
@@ -113,44 +113,44 @@ public record Transaction(List<Step> steps, Optional<Grant> lock, boolean unlock
                 throw new IllegalArgumentException(
                         "a time to live of " + timeToLive + ": use 1 ms to " + LockRequest.LONGEST.toDays() + " days");
             }
-            return add(new Step.Put(table, checked(key), checked(value), Optional.of(timeToLive)));
+            return add(new TransactionStep.Put(table, checked(key), checked(value), Optional.of(timeToLive)));
         }
 
         /** Deletes a row, if it exists. */
         public Builder delete(String table, Key key) {
-            return add(new Step.Delete(table, checked(key)));
+            return add(new TransactionStep.Delete(table, checked(key)));
         }
 
         /** Deletes the rows of a range: at most {@value Transaction#RANGE_ROWS}; more are refused. */
-        public Builder delete(String table, Range range) {
-            return add(new Step.DeleteRange(table, range));
+        public Builder delete(String table, KeyRange range) {
+            return add(new TransactionStep.DeleteRange(table, range));
         }
 
-        /** Adds to the number that a row holds, 0 if the row does not exist; see {@link Row#number}. Its row is among the {@link Committed#rows}. */
+        /** Adds to the number that a row holds, 0 if the row does not exist; see {@link Row#number}. Its row is among the {@link CommitResult#rows}. */
         public Builder add(String table, Key key, long delta) {
             return add(table, key, delta, Long.MIN_VALUE);
         }
 
         /** The same; continues only if the sum is not less than {@code least}, and does not overflow. */
         public Builder add(String table, Key key, long delta, long least) {
-            return add(new Step.Add(table, checked(key), delta, least));
+            return add(new TransactionStep.Add(table, checked(key), delta, least));
         }
 
-        /** Reads a row as it is after the previous steps; it is among the {@link Committed#rows}. */
+        /** Reads a row as it is after the previous steps; it is among the {@link CommitResult#rows}. */
         public Builder get(String table, Key key) {
-            return add(new Step.Get(table, checked(key)));
+            return add(new TransactionStep.Get(table, checked(key)));
         }
 
         /** Writes under a lock: everything that is written must be in its exclusive scopes, and the lock must still be held. */
-        public Builder under(Grant grant) {
+        public Builder withLock(LockHandle grant) {
             lock = Optional.of(grant);
             return this;
         }
 
         /** Writes under a lock, and releases it in the same log entry. */
-        public Builder underAndUnlock(Grant grant) {
+        public Builder withLockThenUnlock(LockHandle grant) {
             unlocks = true;
-            return under(grant);
+            return withLock(grant);
         }
 
         /**
@@ -158,7 +158,7 @@ public record Transaction(List<Step> steps, Optional<Grant> lock, boolean unlock
          *
          * @throws IllegalArgumentException if there is no step, or too many, or too many bytes
          */
-        public Transaction done() {
+        public Transaction build() {
             return new Transaction(steps, lock, unlocks);
         }
 
@@ -167,7 +167,7 @@ public record Transaction(List<Step> steps, Optional<Grant> lock, boolean unlock
             return steps.isEmpty();
         }
 
-        private Builder add(Step step) {
+        private Builder add(TransactionStep step) {
             steps.add(step);
             return this;
         }

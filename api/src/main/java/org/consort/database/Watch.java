@@ -12,13 +12,13 @@ public final class Watch {
     private static final long NOW = -1;
 
     private final String table;
-    private final Range range;
+    private final KeyRange range;
     private final AtomicLong told;
 
     /** Shared by many watches, so that writes that don't touch them cost nothing. */
     private volatile AtomicLong followed;
 
-    private Watch(String table, Range range, long told) {
+    private Watch(String table, KeyRange range, long told) {
         this.table = table;
         this.range = range;
         this.told = new AtomicLong(told);
@@ -26,7 +26,7 @@ public final class Watch {
     }
 
     /** Watches from now on, or, if this node is not in the group yet, from the time when it joins. */
-    public static Watch of(String table, Range range) {
+    public static Watch of(String table, KeyRange range) {
         return new Watch(table, range, NOW);
     }
 
@@ -36,7 +36,7 @@ public final class Watch {
      *
      * @throws IllegalArgumentException if it is less than 1
      */
-    public static Watch from(long revision, String table, Range range) {
+    public static Watch from(long revision, String table, KeyRange range) {
         if (revision < 1) {
             throw new IllegalArgumentException("revision " + revision + ": the first is 1");
         }
@@ -49,7 +49,7 @@ public final class Watch {
     }
 
     /** Its keys. */
-    public Range range() {
+    public KeyRange range() {
         return range;
     }
 

@@ -10,7 +10,7 @@ public interface WatchListener {
      *
      * @param revision of the write; greater than that of the previous call
      */
-    void changed(long revision, List<Event> events);
+    void changed(long revision, List<RowEvent> events);
 
     /**
      * The events after one revision, up to and including another, are no longer kept: the listener may have missed some. The

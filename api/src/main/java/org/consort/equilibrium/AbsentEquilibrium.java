@@ -26,7 +26,7 @@ public record AbsentEquilibrium(
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> open(String name, Kind<?> kind) {
+    public CompletableFuture<Reply<Long>> open(String name, AgreementKind<?> kind) {
         return rejected();
     }
 
@@ -36,32 +36,32 @@ public record AbsentEquilibrium(
     }
 
     @Override
-    public <T> void propose(String name, Kind<T> kind, T value) {
+    public <T> void propose(String name, AgreementKind<T> kind, T value) {
         throw absent();
     }
 
     @Override
-    public <T> Optional<Standing<T>> view(String name, Kind<T> kind) {
+    public <T> Optional<AgreementStatus<T>> view(String name, AgreementKind<T> kind) {
         throw absent();
     }
 
     @Override
-    public <T> Registration onSettled(String name, Kind<T> kind, double epsilon, SettledListener<T> listener) {
+    public <T> Registration onSettled(String name, AgreementKind<T> kind, double epsilon, SettledListener<T> listener) {
         throw absent();
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> freeze(String name, Kind<T> kind) {
+    public <T> CompletableFuture<Reply<T>> freeze(String name, AgreementKind<T> kind) {
         return rejected();
     }
 
     @Override
-    public <T> Optional<Frozen<T>> frozen(String name, Kind<T> kind) {
+    public <T> Optional<FrozenValue<T>> frozen(String name, AgreementKind<T> kind) {
         throw absent();
     }
 
     @Override
-    public Registration contraction(String name, Contraction function) {
+    public Registration contraction(String name, MoveFunction function) {
         throw absent();
     }
 

@@ -13,7 +13,7 @@ import org.consort.Reply;
  * @param name name of the agreement
  * @param kind the kind with which the agreement was opened, or is to be opened
  */
-public record Agreement<T>(Equilibrium equilibrium, String name, Kind<T> kind) {
+public record Agreement<T>(Equilibrium equilibrium, String name, AgreementKind<T> kind) {
 
     /** See {@link Equilibrium#open}. */
     public CompletableFuture<Reply<Long>> open() {
@@ -26,7 +26,7 @@ public record Agreement<T>(Equilibrium equilibrium, String name, Kind<T> kind) {
     }
 
     /** See {@link Equilibrium#view}. */
-    public Optional<Standing<T>> view() {
+    public Optional<AgreementStatus<T>> view() {
         return equilibrium.view(name, kind);
     }
 
@@ -41,7 +41,7 @@ public record Agreement<T>(Equilibrium equilibrium, String name, Kind<T> kind) {
     }
 
     /** See {@link Equilibrium#frozen}. */
-    public Optional<Frozen<T>> frozen() {
+    public Optional<FrozenValue<T>> frozen() {
         return equilibrium.frozen(name, kind);
     }
 }

@@ -15,7 +15,7 @@ import java.util.Optional;
 public record AgreementInfo(
         String name,
         long index,
-        Kind<?> kind,
-        Optional<? extends Standing<?>> standing,
-        Optional<? extends Frozen<?>> frozen,
+        AgreementKind<?> kind,
+        Optional<? extends AgreementStatus<?>> standing,
+        Optional<? extends FrozenValue<?>> frozen,
         String trouble) {}

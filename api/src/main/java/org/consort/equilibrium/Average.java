@@ -5,7 +5,7 @@ package org.consort.equilibrium;
  *
  * @param epsilon how far a member's proposal may change before the member sends it to the others; the mean is exact for the proposals that were sent
  */
-public record Average(double epsilon) implements Kind<Double> {
+public record Average(double epsilon) implements AgreementKind<Double> {
 
     /**
      * Checks ε.

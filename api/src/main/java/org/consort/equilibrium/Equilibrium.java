@@ -33,9 +33,9 @@ public interface Equilibrium {
 
     /**
      * Opens an agreement. If one of this name and kind exists already, nothing changes. The result is the index of the entry that opened it. Refused
-     * with {@link Refusal#KIND_DIFFERS} if the existing one has another kind or another ε.
+     * with {@link AgreementError#KIND_DIFFERS} if the existing one has another kind or another ε.
      */
-    CompletableFuture<Reply<Long>> open(String name, Kind<?> kind);
+    CompletableFuture<Reply<Long>> open(String name, AgreementKind<?> kind);
 
     /** Drops an agreement with all its proposals and frozen values. The result is the index of the entry. */
     CompletableFuture<Reply<Long>> drop(String name);
@@ -44,7 +44,7 @@ public interface Equilibrium {
     Map<String, AgreementInfo> agreements();
 
     /**
-     * Proposes a value of this member. Only the last proposal of a member counts, except for a {@link Join}, where all do. The call does not block.
+     * Proposes a value of this member. Only the last proposal of a member counts, except for a {@link MaxMap}, where all do. The call does not block.
      * It adds no entry to the log, except one if the agreement was settled. The proposal remains in force while this process runs, even if the node
      * is excluded from the group and rejoins.
      *
@@ -52,14 +52,14 @@ public interface Equilibrium {
      * @throws ReplyException if this member knows no such agreement, if it has another kind, if the value is too large, or if its contraction is not
      *     registered
      */
-    <T> void propose(String name, Kind<T> kind, T value);
+    <T> void propose(String name, AgreementKind<T> kind, T value);
 
     /**
      * The status of the agreement as this member knows it now. Asks no other member. Empty if nothing was proposed.
      *
      * @throws ReplyException if this member knows no such agreement, or it has another kind
      */
-    <T> Optional<Standing<T>> view(String name, Kind<T> kind);
+    <T> Optional<AgreementStatus<T>> view(String name, AgreementKind<T> kind);
 
     /**
      * Notifies the listener whenever the agreement settles with a spread of at most ε, and when that is revoked, until the registration is closed. If
@@ -69,35 +69,35 @@ public interface Equilibrium {
      * @throws IllegalArgumentException if ε is less than that of the kind: members stop moving at that distance, so the listener might never be
      *     called
      */
-    <T> Registration onSettled(String name, Kind<T> kind, double epsilon, SettledListener<T> listener);
+    <T> Registration onSettled(String name, AgreementKind<T> kind, double epsilon, SettledListener<T> listener);
 
     /**
      * Commits the group to the settled value, by an entry of the log. The value includes everything that this member has proposed before. The reply
-     * has the value and the receipt of the entry. Refused with {@link Refusal#NOT_SETTLED} while members are still moving: wait for
+     * has the value and the receipt of the entry. Refused with {@link AgreementError#NOT_SETTLED} while members are still moving: wait for
      * {@link #onSettled}. The agreement continues, and can be frozen again.
      */
-    <T> CompletableFuture<Reply<T>> freeze(String name, Kind<T> kind);
+    <T> CompletableFuture<Reply<T>> freeze(String name, AgreementKind<T> kind);
 
     /**
      * The value that was frozen last, according to the part of the log that this member has; empty if there is none.
      *
      * @throws ReplyException if this member knows no such agreement, or it has another kind
      */
-    <T> Optional<Frozen<T>> frozen(String name, Kind<T> kind);
+    <T> Optional<FrozenValue<T>> frozen(String name, AgreementKind<T> kind);
 
     /**
-     * Registers the function that moves the members' values in all agreements of kind {@link Own} with this name. It must be the same function at all
+     * Registers the function that moves the members' values in all agreements of kind {@link CustomKind} with this name. It must be the same function at all
      * nodes, and each name can be registered once.
      *
      * @throws IllegalArgumentException if one of this name is registered at this node
      */
-    Registration contraction(String name, Contraction function);
+    Registration contraction(String name, MoveFunction function);
 
     /** The model's statistics, sorted by name. */
     Map<String, String> statistics();
 
     /** Returns an object for one agreement, with its name and kind. */
-    default <T> Agreement<T> agreement(String name, Kind<T> kind) {
+    default <T> Agreement<T> agreement(String name, AgreementKind<T> kind) {
         return new Agreement<>(this, name, kind);
     }
 }

@@ -6,7 +6,7 @@ package org.consort.equilibrium;
  *
  * @param epsilon the maximum difference between members' values in the end
  */
-public record Midpoint(double epsilon) implements Kind<Double> {
+public record Midpoint(double epsilon) implements AgreementKind<Double> {
 
     /**
      * Checks ε.

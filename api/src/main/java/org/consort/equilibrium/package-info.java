@@ -2,8 +2,8 @@
  * Equilibrium agreement: members exchange their values outside the log until they agree, and then record in the log that they do. For values that
  * change often and are agreed on rarely.
  *
- * <p>Read {@link org.consort.equilibrium.Equilibrium} first, then {@link org.consort.equilibrium.Kind}. Listeners are called on the group's callback
- * thread, and a {@link org.consort.equilibrium.Contraction} on the group's thread.
+ * <p>Read {@link org.consort.equilibrium.Equilibrium} first, then {@link org.consort.equilibrium.AgreementKind}. Listeners are called on the group's callback
+ * thread, and a {@link org.consort.equilibrium.MoveFunction} on the group's thread.
  */
 @Export
 @Version("0.1.0")

@@ -39,17 +39,17 @@ public record AbsentMemory(
     }
 
     @Override
-    public CompletableFuture<Reply<Passage>> barrier(String name, int parties) {
+    public CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties) {
         return rejected();
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> withdraw(String barrier) {
+    public CompletableFuture<Reply<Long>> leaveBarrier(String barrier) {
         return rejected();
     }
 
     @Override
-    public Registration watch(Watch watch, WatchListener listener) {
+    public Registration watch(RegionWatch watch, RegionListener listener) {
         throw absent();
     }
 
@@ -59,13 +59,13 @@ public record AbsentMemory(
     }
 
     @Override
-    public Optional<Area> area(String region) {
+    public Optional<RegionView> area(String region) {
         throw absent();
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> publish(Publication publication) {
-        publication.settle(Publication.Fate.RETURNED);
+    public CompletableFuture<Reply<Long>> publish(ReleasedWrites publication) {
+        publication.settle(ReleasedWrites.Fate.RETURNED);
         return rejected();
     }
 

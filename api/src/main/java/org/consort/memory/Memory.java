@@ -59,8 +59,8 @@ public interface Memory {
 
     /**
      * Creates a region of zeros. If a region of this name and size already exists, that one is used. Returns the index of
-     * the entry that created it. Refused with {@link Refusal#REGION_EXISTS} if it has another size, and with
-     * {@link Refusal#QUOTA} if the total size of all regions would exceed this node's setting {@code memory.limit.bytes}.
+     * the entry that created it. Refused with {@link MemoryError#REGION_EXISTS} if it has another size, and with
+     * {@link MemoryError#QUOTA} if the total size of all regions would exceed this node's setting {@code memory.limit.bytes}.
      * Memory is allocated as bytes are written, 64 KiB at a time.
      *
      * @throws IllegalArgumentException if the name is invalid, or the size not from 1 to {@link RegionInfo#SIZE_LIMIT}
@@ -69,7 +69,7 @@ public interface Memory {
 
     /**
      * Drops a region with everything in it. Returns the entry's index. Operations on a {@link Region} that still refers to
-     * it are refused with {@link Refusal#NO_SUCH_REGION}.
+     * it are refused with {@link MemoryError#NO_SUCH_REGION}.
      */
     CompletableFuture<Reply<Long>> drop(String region);
 
@@ -79,18 +79,18 @@ public interface Memory {
     /**
      * Waits until this many parties have arrived at a barrier. The entry of the last one lets all of them pass, at every
      * member. A member that leaves the view or rejoins while it waits no longer counts, and neither does a party whose reply
-     * is unknown. A member can arrive several times, and counts each time. Refused with {@link Refusal#PARTIES_DIFFER} if
+     * is unknown. A member can arrive several times, and counts each time. Refused with {@link MemoryError#PARTIES_DIFFER} if
      * others wait there for another number of parties. To give up, cancel or complete the future itself, not one that depends on it. The party no longer counts once the log has its withdrawal, or the next arrival of this member.
      *
-     * <p>{@link Session#barrier} releases what the session has written before it waits.
+     * <p>{@link Session#awaitBarrier} releases what the session has written before it waits.
      *
      * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to
-     *     {@link Passage#PARTIES}
+     *     {@link BarrierResult#PARTIES}
      */
-    CompletableFuture<Reply<Passage>> barrier(String name, int parties);
+    CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties);
 
-    /** Withdraws all parties of this member that wait at a barrier: they are refused with {@link Refusal#WITHDRAWN}. Returns the entry's index. */
-    CompletableFuture<Reply<Long>> withdraw(String barrier);
+    /** Withdraws all parties of this member that wait at a barrier: they are refused with {@link MemoryError#WITHDRAWN}. Returns the entry's index. */
+    CompletableFuture<Reply<Long>> leaveBarrier(String barrier);
 
     /**
      * Notifies a listener of everything that is written to a range, in the order of the log, from now on until the
@@ -99,7 +99,7 @@ public interface Memory {
      * @param watch for this registration alone: it keeps the position
      * @throws IllegalStateException if the watch has a listener already
      */
-    Registration watch(Watch watch, WatchListener listener);
+    Registration watch(RegionWatch watch, RegionListener listener);
 
     /**
      * Completes when this member has everything that was acknowledged or read anywhere before the call. Later reads at this
@@ -121,7 +121,7 @@ public interface Memory {
      * @throws ReplyException while the model's bundle is being updated, or while this node receives the group's state and
      *     has no memory for both that and its own
      */
-    Optional<Area> area(String region);
+    Optional<RegionView> area(String region);
 
     /**
      * Submits everything that a session has written, and possibly an atomic operation after it, as one log entry. Settles
@@ -129,5 +129,5 @@ public interface Memory {
      *
      * @return the bits of the number before the atomic operation; 0 if there is none
      */
-    CompletableFuture<Reply<Long>> publish(Publication publication);
+    CompletableFuture<Reply<Long>> publish(ReleasedWrites publication);
 }

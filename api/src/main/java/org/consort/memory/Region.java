@@ -25,7 +25,7 @@ public final class Region {
 
     private final Session session;
     private final String name;
-    private Area area = new Nowhere();
+    private RegionView area = new UnresolvedRegion();
 
     Region(Session session, String name) {
         this.session = session;
@@ -61,7 +61,7 @@ public final class Region {
 
     /** Reads 8 bytes. */
     public long getLong(long offset) {
-        Area here = area;
+        RegionView here = area;
         if ((offset & 7) == 0 && offset >= 0 && offset <= here.sizeBytes() - 8 && session.isClean()) {
             long stamp = here.stamp();
             long value = here.word(offset >>> 3);
@@ -90,7 +90,7 @@ public final class Region {
      */
     public byte[] get(long offset, byte[] into) {
         checkLength(into.length);
-        return Looking.again(() -> Looking.bytes(at(offset, into.length), own(), offset, into));
+        return StableReader.again(() -> StableReader.bytes(at(offset, into.length), own(), offset, into));
     }
 
     /** Writes 1 byte. */
@@ -126,10 +126,10 @@ public final class Region {
     /**
      * Writes bytes.
      *
-     * @throws ReplyException with {@link Refusal#LIMIT} if the write set would be larger than {@link Session#WRITE_SET_BYTES}
+     * @throws ReplyException with {@link MemoryError#LIMIT} if the write set would be larger than {@link Session#WRITE_SET_BYTES}
      */
     public void set(long offset, byte[] bytes) {
-        Area here = at(offset, bytes.length);
+        RegionView here = at(offset, bytes.length);
         session.checkRoom(bytes.length);
         session.own().waiting().put(here.id(), offset, bytes);
     }
@@ -137,7 +137,7 @@ public final class Region {
     // Acquire and release
 
     /** Reads this member's replica, once all earlier requests of the session are decided. */
-    public <T> CompletableFuture<Reply<T>> getAcquire(Type<T> type, long offset) {
+    public <T> CompletableFuture<Reply<T>> getAcquire(NumberType<T> type, long offset) {
         return when(session.acquire(), number(type, offset));
     }
 
@@ -147,7 +147,7 @@ public final class Region {
     }
 
     /** Writes, and publishes this write and all others of the session as one entry. Returns its index. */
-    public <T> CompletableFuture<Reply<Long>> setRelease(Type<T> type, long offset, T value) {
+    public <T> CompletableFuture<Reply<Long>> setRelease(NumberType<T> type, long offset, T value) {
         return attempt(() -> {
             set(offset, type.width(), type.bits(value));
             return session.release();
@@ -165,12 +165,12 @@ public final class Region {
     // Bounded staleness
 
     /** Reads this member's replica, once it is fresh enough. */
-    public <T> CompletableFuture<Reply<T>> get(Type<T> type, long offset, Freshness bound) {
+    public <T> CompletableFuture<Reply<T>> get(NumberType<T> type, long offset, StalenessBound bound) {
         return when(session.fresh(bound), number(type, offset));
     }
 
     /** The same for bytes; at most {@link #RANGE_BYTES}. */
-    public CompletableFuture<Reply<byte[]>> get(long offset, int length, Freshness bound) {
+    public CompletableFuture<Reply<byte[]>> get(long offset, int length, StalenessBound bound) {
         return when(session.fresh(bound), bytes(offset, length));
     }
 
@@ -180,7 +180,7 @@ public final class Region {
      * Reads the current value: linearizable, except for bytes that the session itself has written and not released, which it
      * sees as it wrote them.
      */
-    public <T> CompletableFuture<Reply<T>> getVolatile(Type<T> type, long offset) {
+    public <T> CompletableFuture<Reply<T>> getVolatile(NumberType<T> type, long offset) {
         return when(session.latest(), number(type, offset));
     }
 
@@ -190,7 +190,7 @@ public final class Region {
     }
 
     /** Writes as {@link #setRelease(Type, long, Object)} does. After the reply, every volatile read anywhere sees it. */
-    public <T> CompletableFuture<Reply<Long>> setVolatile(Type<T> type, long offset, T value) {
+    public <T> CompletableFuture<Reply<Long>> setVolatile(NumberType<T> type, long offset, T value) {
         return setRelease(type, offset, value);
     }
 
@@ -202,63 +202,66 @@ public final class Region {
     // Atomic. All publish what the session has written, before the operation and in the same entry.
 
     /** Sets the value if the current one is the expected one, bit for bit. Returns whether it was. */
-    public <T> CompletableFuture<Reply<Boolean>> compareAndSet(Type<T> type, long offset, T expected, T value) {
+    public <T> CompletableFuture<Reply<Boolean>> compareAndSet(NumberType<T> type, long offset, T expected, T value) {
         long wanted = type.bits(expected);
         return exchangeIf(type, offset, new long[] {wanted, type.bits(value)}, bits -> bits == wanted);
     }
 
     /** Sets the value if the current one is the expected one, bit for bit. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> compareAndExchange(Type<T> type, long offset, T expected, T value) {
+    public <T> CompletableFuture<Reply<T>> compareAndExchange(NumberType<T> type, long offset, T expected, T value) {
         return exchangeIf(type, offset, new long[] {type.bits(expected), type.bits(value)}, type::value);
     }
 
     /** Sets the value. Returns the previous one. */
-    public <T> CompletableFuture<Reply<T>> getAndSet(Type<T> type, long offset, T value) {
-        return update(Atomic.Kind.EXCHANGE, type, offset, value);
+    public <T> CompletableFuture<Reply<T>> getAndSet(NumberType<T> type, long offset, T value) {
+        return update(AtomicOperation.Kind.EXCHANGE, type, offset, value);
     }
 
     /** Adds. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> getAndAdd(Type<T> type, long offset, T delta) {
-        return update(Atomic.Kind.ADD, type, offset, delta);
+    public <T> CompletableFuture<Reply<T>> getAndAdd(NumberType<T> type, long offset, T delta) {
+        return update(AtomicOperation.Kind.ADD, type, offset, delta);
     }
 
     /** Sets bits. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> getAndBitwiseOr(Type<T> type, long offset, T bits) {
-        return update(Atomic.Kind.OR, type, offset, bits);
+    public <T> CompletableFuture<Reply<T>> getAndBitwiseOr(NumberType<T> type, long offset, T bits) {
+        return update(AtomicOperation.Kind.OR, type, offset, bits);
     }
 
     /** Clears the bits that are not given. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> getAndBitwiseAnd(Type<T> type, long offset, T bits) {
-        return update(Atomic.Kind.AND, type, offset, bits);
+    public <T> CompletableFuture<Reply<T>> getAndBitwiseAnd(NumberType<T> type, long offset, T bits) {
+        return update(AtomicOperation.Kind.AND, type, offset, bits);
     }
 
     /** Flips bits. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> getAndBitwiseXor(Type<T> type, long offset, T bits) {
-        return update(Atomic.Kind.XOR, type, offset, bits);
+    public <T> CompletableFuture<Reply<T>> getAndBitwiseXor(NumberType<T> type, long offset, T bits) {
+        return update(AtomicOperation.Kind.XOR, type, offset, bits);
     }
 
     private <R> CompletableFuture<Reply<R>> exchangeIf(
-            Type<?> type, long offset, long[] bits, Function<Long, R> value) {
+            NumberType<?> type, long offset, long[] bits, Function<Long, R> value) {
         checkAligned(type, offset);
         return attempt(() -> session.publish(
-                Optional.of(new Atomic(Atomic.Kind.EXCHANGE_IF, idOf(type, offset), offset, type, bits[0], bits[1])),
+                Optional.of(new AtomicOperation(
+                        AtomicOperation.Kind.EXCHANGE_IF, idOf(type, offset), offset, type, bits[0], bits[1])),
                 value));
     }
 
-    private <T> CompletableFuture<Reply<T>> update(Atomic.Kind kind, Type<T> type, long offset, T operand) {
+    private <T> CompletableFuture<Reply<T>> update(
+            AtomicOperation.Kind kind, NumberType<T> type, long offset, T operand) {
         checkAligned(type, offset);
         return attempt(() -> session.publish(
-                Optional.of(new Atomic(kind, idOf(type, offset), offset, type, 0, type.bits(operand))), type::value));
+                Optional.of(new AtomicOperation(kind, idOf(type, offset), offset, type, 0, type.bits(operand))),
+                type::value));
     }
 
-    private static void checkAligned(Type<?> type, long offset) {
+    private static void checkAligned(NumberType<?> type, long offset) {
         if (offset % type.width() != 0) {
             throw new IllegalArgumentException(
                     "an atomic operation on a " + type + " at " + offset + ": use a multiple of " + type.width());
         }
     }
 
-    private long idOf(Type<?> type, long offset) {
+    private long idOf(NumberType<?> type, long offset) {
         return at(offset, type.width()).id();
     }
 
@@ -271,7 +274,7 @@ public final class Region {
     }
 
     private long get(long offset, int width) {
-        Area here = area;
+        RegionView here = area;
         int shift = (int) (offset & 7) * 8;
         if (shift + 8 * width <= Long.SIZE && offset >= 0 && offset <= here.sizeBytes() - width && session.isClean()) {
             long stamp = here.stamp();
@@ -284,29 +287,29 @@ public final class Region {
     }
 
     private void set(long offset, int width, long bits) {
-        Area here = at(offset, width);
+        RegionView here = at(offset, width);
         session.checkRoom(width);
         session.own().waiting().put(here.id(), offset, width, bits);
     }
 
-    private OwnWrites own() {
+    private StoreBuffer own() {
         session.absorb();
         return session.own();
     }
 
     private long look(long offset, int width) {
-        return Looking.again(() -> Looking.number(at(offset, width), own(), offset, width));
+        return StableReader.again(() -> StableReader.number(at(offset, width), own(), offset, width));
     }
 
     /** The region's bytes, after a check that the range is in the region. */
-    private Area at(long offset, long length) {
-        if (area.stamp() == Area.ENDED) {
-            area = session.memory().area(name).orElseThrow(() -> Looking.missing(name));
+    private RegionView at(long offset, long length) {
+        if (area.stamp() == RegionView.ENDED) {
+            area = session.memory().area(name).orElseThrow(() -> StableReader.missing(name));
         }
         return checked(area, offset, length);
     }
 
-    private Area checked(Area here, long offset, long length) {
+    private RegionView checked(RegionView here, long offset, long length) {
         if (offset < 0 || offset > here.sizeBytes() - length) {
             throw new IndexOutOfBoundsException(length + " bytes at " + offset + " of region '" + name + "', which has "
                     + here.sizeBytes() + " bytes");
@@ -321,32 +324,34 @@ public final class Region {
         }
     }
 
-    private static <T> LaterRead<T> number(Type<T> type, long offset) {
+    private static <T> DeferredRead<T> number(NumberType<T> type, long offset) {
         int width = type.width();
-        return new LaterRead<>(offset, width, (area, own) -> type.value(Looking.number(area, own, offset, width)));
+        return new DeferredRead<>(
+                offset, width, (area, own) -> type.value(StableReader.number(area, own, offset, width)));
     }
 
-    private static LaterRead<byte[]> bytes(long offset, int length) {
+    private static DeferredRead<byte[]> bytes(long offset, int length) {
         checkLength(length);
-        return new LaterRead<>(offset, length, (area, own) -> Looking.bytes(area, own, offset, new byte[length]));
+        return new DeferredRead<>(
+                offset, length, (area, own) -> StableReader.bytes(area, own, offset, new byte[length]));
     }
 
     /** Reads later, on another thread, with everything that the session has written until now. */
-    private <T> CompletableFuture<Reply<T>> when(CompletableFuture<? extends Reply<?>> ready, LaterRead<T> read) {
+    private <T> CompletableFuture<Reply<T>> when(CompletableFuture<? extends Reply<?>> ready, DeferredRead<T> read) {
         Memory memory = session.memory();
-        OwnWrites seen = seen(read);
+        StoreBuffer seen = seen(read);
         return ready.thenApply(reply -> reply.isDone() ? read.done(memory, name, seen) : reply.missed());
     }
 
-    private OwnWrites seen(LaterRead<?> read) {
-        OwnWrites now = own();
+    private StoreBuffer seen(DeferredRead<?> read) {
+        StoreBuffer now = own();
         try {
-            Area here = at(read.offset(), read.length());
-            return now.isEmpty() ? new OwnWrites() : now.part(here.id(), read.offset(), read.length());
+            RegionView here = at(read.offset(), read.length());
+            return now.isEmpty() ? new StoreBuffer() : now.part(here.id(), read.offset(), read.length());
         } catch (ReplyException e) {
             // The region may exist when the read runs. It may be the one that was here last, with the session's writes
             // to it.
-            return now.isEmpty() ? new OwnWrites() : now.part(area.id(), read.offset(), read.length());
+            return now.isEmpty() ? new StoreBuffer() : now.part(area.id(), read.offset(), read.length());
         }
     }
 }

@@ -41,7 +41,7 @@ public final class Session {
 
     private final Memory memory;
     private final LongSupplier nanoTime;
-    private final OwnWrites own = new OwnWrites();
+    private final StoreBuffer own = new StoreBuffer();
     private final List<CompletableFuture<?>> replies = new ArrayList<>();
     /** The open arrivals at barriers that followed a release, by the futures that their callers have. */
     private final Map<CompletableFuture<?>, CompletableFuture<?>> arrivals = new ConcurrentHashMap<>();
@@ -64,7 +64,7 @@ public final class Session {
     /**
      * Creates a session with its own clock.
      *
-     * @param nanoTime the clock for {@link Freshness#within}
+     * @param nanoTime the clock for {@link StalenessBound#within}
      */
     public static Session on(Memory memory, LongSupplier nanoTime) {
         return new Session(memory, nanoTime);
@@ -106,21 +106,21 @@ public final class Session {
     }
 
     /** Completes when this member's data is fresh enough: at once, if it already is. */
-    public CompletableFuture<Reply<Receipt>> fresh(Freshness bound) {
+    public CompletableFuture<Reply<Receipt>> fresh(StalenessBound bound) {
         Receipt position = memory.position();
         return isMet(bound, position) ? CompletableFuture.completedFuture(here(position)) : latest();
     }
 
     /**
-     * Releases, and if that succeeds, waits at a barrier; see {@link Memory#barrier}. A party that passes sees everything
+     * Releases, and if that succeeds, waits at a barrier; see {@link Memory#awaitBarrier}. A party that passes sees everything
      * that the other parties released before they arrived.
      *
      * @throws IllegalArgumentException if the name or the number of parties is invalid; then nothing is released
      */
-    public CompletableFuture<Reply<Passage>> barrier(String name, int parties) {
-        if (!BARRIER_NAME.matcher(name).matches() || parties < 1 || parties > Passage.PARTIES) {
+    public CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties) {
+        if (!BARRIER_NAME.matcher(name).matches() || parties < 1 || parties > BarrierResult.PARTIES) {
             throw new IllegalArgumentException("barrier '" + name + "' of " + parties + " parties: use 1 to "
-                    + Passage.PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
+                    + BarrierResult.PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
         }
         // This call may come from a stage that runs before the one that passes the cancellation on.
         arrivals.forEach((passed, arrival) -> {
@@ -130,12 +130,12 @@ public final class Session {
         });
         CompletableFuture<Reply<Long>> release = release();
         if (release.isDone() && release.join().isDone()) {
-            return memory.barrier(name, parties);
+            return memory.awaitBarrier(name, parties);
         }
-        CompletableFuture<Reply<Passage>> passed = release.newIncompleteFuture();
+        CompletableFuture<Reply<BarrierResult>> passed = release.newIncompleteFuture();
         var unused = release.thenAccept(released -> {
                     if (!released.isDone()) {
-                        passed.complete(released.map(index -> new Passage(index, 0)));
+                        passed.complete(released.map(index -> new BarrierResult(index, 0)));
                     } else if (!passed.isDone()) {
                         arrive(name, parties, passed);
                     }
@@ -148,8 +148,8 @@ public final class Session {
         return passed;
     }
 
-    private void arrive(String name, int parties, CompletableFuture<Reply<Passage>> passed) {
-        CompletableFuture<Reply<Passage>> arrival = memory.barrier(name, parties);
+    private void arrive(String name, int parties, CompletableFuture<Reply<BarrierResult>> passed) {
+        CompletableFuture<Reply<BarrierResult>> arrival = memory.awaitBarrier(name, parties);
         arrivals.put(passed, arrival);
         var unused = arrival.thenAccept(passed::complete);
         var unusedToo = passed.whenComplete((reply, gaveUp) -> {
@@ -182,7 +182,7 @@ public final class Session {
         return clean;
     }
 
-    OwnWrites own() {
+    StoreBuffer own() {
         return own;
     }
 
@@ -193,12 +193,12 @@ public final class Session {
     }
 
     void checkRoom(long bytes) {
-        long more = bytes + Line.RUN_BYTES * (bytes / Line.BYTES + 2);
+        long more = bytes + DirtyLine.RUN_BYTES * (bytes / DirtyLine.BYTES + 2);
         if (own.cost() + more > WRITE_SET_BYTES) {
             own.absorb();
             if (own.cost() + more > WRITE_SET_BYTES) {
                 throw new ReplyException(new Reply.Refused<>(
-                        Refusal.LIMIT,
+                        MemoryError.LIMIT,
                         "the session has written " + own.cost()
                                 + " bytes that are not released, or not yet decided, and " + bytes
                                 + " more would be too many: release, and wait for the reply"));
@@ -208,15 +208,15 @@ public final class Session {
     }
 
     /** Publishes the write set, with an atomic operation after it. */
-    <T> CompletableFuture<Reply<T>> publish(Optional<Atomic> atomic, Function<Long, T> value) {
+    <T> CompletableFuture<Reply<T>> publish(Optional<AtomicOperation> atomic, Function<Long, T> value) {
         absorb();
-        Publication publication = own.publish(atomic);
+        ReleasedWrites publication = own.publish(atomic);
         clean = false;
         CompletableFuture<Reply<Long>> reply;
         try {
             reply = memory.publish(publication);
         } catch (RuntimeException e) {
-            publication.settle(Publication.Fate.RETURNED);
+            publication.settle(ReleasedWrites.Fate.RETURNED);
             throw e;
         }
         replies.removeIf(CompletableFuture::isDone);
@@ -236,16 +236,16 @@ public final class Session {
                         .runAfterBoth(CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0])), () -> {});
     }
 
-    private boolean isMet(Freshness bound, Receipt position) {
-        if (bound instanceof Freshness.Seen seen) {
+    private boolean isMet(StalenessBound bound, Receipt position) {
+        if (bound instanceof StalenessBound.Seen seen) {
             return position.index() >= seen.receipt().index();
         }
         Confirmed last = confirmed;
-        if (bound instanceof Freshness.Age age) {
+        if (bound instanceof StalenessBound.Age age) {
             return last.ever()
                     && nanoTime.getAsLong() - last.nanos() <= age.age().toNanos();
         }
-        return last.ever() && position.index() - last.index() <= ((Freshness.Behind) bound).entries();
+        return last.ever() && position.index() - last.index() <= ((StalenessBound.Behind) bound).entries();
     }
 
     private void confirm(Confirmed now) {

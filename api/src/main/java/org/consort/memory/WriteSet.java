@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteSet {
 
     /** By region, then by the number of the line. */
-    private final TreeMap<Long, TreeMap<Long, Line>> regions = new TreeMap<>();
+    private final TreeMap<Long, TreeMap<Long, DirtyLine>> regions = new TreeMap<>();
 
     private long cost;
 
@@ -36,11 +36,11 @@ final class WriteSet {
     }
 
     void put(long region, long offset, byte[] bytes) {
-        TreeMap<Long, Line> lines = regions.computeIfAbsent(region, r -> new TreeMap<>());
+        TreeMap<Long, DirtyLine> lines = regions.computeIfAbsent(region, r -> new TreeMap<>());
         for (int at = 0; at < bytes.length; ) {
-            int in = (int) ((offset + at) % Line.BYTES);
-            int count = Math.min(Line.BYTES - in, bytes.length - at);
-            Line line = lines.computeIfAbsent((offset + at) / Line.BYTES, l -> new Line());
+            int in = (int) ((offset + at) % DirtyLine.BYTES);
+            int count = Math.min(DirtyLine.BYTES - in, bytes.length - at);
+            DirtyLine line = lines.computeIfAbsent((offset + at) / DirtyLine.BYTES, l -> new DirtyLine());
             cost -= line.cost();
             line.put(in, bytes, at, count);
             cost += line.cost();
@@ -59,20 +59,20 @@ final class WriteSet {
     }
 
     private long number(long region, long offset, int width, boolean mask) {
-        TreeMap<Long, Line> lines = regions.get(region);
+        TreeMap<Long, DirtyLine> lines = regions.get(region);
         if (lines == null) {
             return 0;
         }
-        int at = (int) (offset % Line.BYTES);
-        int here = Math.min(width, Line.BYTES - at);
-        long all = number(lines.get(offset / Line.BYTES), at, here, mask);
+        int at = (int) (offset % DirtyLine.BYTES);
+        int here = Math.min(width, DirtyLine.BYTES - at);
+        long all = number(lines.get(offset / DirtyLine.BYTES), at, here, mask);
         if (here < width) {
-            all |= number(lines.get(offset / Line.BYTES + 1), 0, width - here, mask) << 8 * here;
+            all |= number(lines.get(offset / DirtyLine.BYTES + 1), 0, width - here, mask) << 8 * here;
         }
         return all;
     }
 
-    private static long number(@Nullable Line line, int at, int width, boolean mask) {
+    private static long number(@Nullable DirtyLine line, int at, int width, boolean mask) {
         long all = 0;
         for (int i = 0; line != null && i < width; i++) {
             if (line.has(at + i)) {
@@ -84,11 +84,11 @@ final class WriteSet {
 
     /** Copies each byte that this set has, unless a newer write has already decided it. */
     void over(long region, long offset, byte[] bytes, boolean[] decided) {
-        TreeMap<Long, Line> lines = regions.get(region);
+        TreeMap<Long, DirtyLine> lines = regions.get(region);
         for (int at = 0; lines != null && at < bytes.length; ) {
-            int in = (int) ((offset + at) % Line.BYTES);
-            int count = Math.min(Line.BYTES - in, bytes.length - at);
-            Line line = lines.get((offset + at) / Line.BYTES);
+            int in = (int) ((offset + at) % DirtyLine.BYTES);
+            int count = Math.min(DirtyLine.BYTES - in, bytes.length - at);
+            DirtyLine line = lines.get((offset + at) / DirtyLine.BYTES);
             for (int i = 0; line != null && i < count; i++) {
                 if (!decided[at + i] && line.has(in + i)) {
                     bytes[at + i] = line.get(in + i);
@@ -107,7 +107,7 @@ final class WriteSet {
     /** A copy of its bytes in a range. */
     WriteSet part(long region, long offset, long length) {
         WriteSet part = new WriteSet();
-        for (Run run : runs(region, regions.getOrDefault(region, new TreeMap<>()), offset, length)) {
+        for (WrittenRange run : runs(region, regions.getOrDefault(region, new TreeMap<>()), offset, length)) {
             part.put(region, run.offset(), run.bytes());
         }
         return part;
@@ -116,7 +116,7 @@ final class WriteSet {
     /** The bytes that this set has and the other does not. */
     WriteSet without(WriteSet other) {
         WriteSet rest = new WriteSet();
-        for (Run run : runs()) {
+        for (WrittenRange run : runs()) {
             for (int i = 0; i < run.bytes().length; i++) {
                 if (!other.has(run.region(), run.offset() + i)) {
                     rest.put(run.region(), run.offset() + i, 1, run.bytes()[i]);
@@ -139,25 +139,25 @@ final class WriteSet {
     }
 
     /** All runs, ordered by region and offset. */
-    List<Run> runs() {
-        List<Run> runs = new ArrayList<>();
+    List<WrittenRange> runs() {
+        List<WrittenRange> runs = new ArrayList<>();
         regions.forEach((region, lines) -> runs.addAll(runs(region, lines, 0, Long.MAX_VALUE)));
         return runs;
     }
 
-    private static List<Run> runs(long region, TreeMap<Long, Line> lines, long offset, long length) {
-        List<Run> runs = new ArrayList<>();
+    private static List<WrittenRange> runs(long region, TreeMap<Long, DirtyLine> lines, long offset, long length) {
+        List<WrittenRange> runs = new ArrayList<>();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         long end = length > Long.MAX_VALUE - offset ? Long.MAX_VALUE : offset + length;
         long next = -1;
-        for (Map.Entry<Long, Line> each :
-                lines.tailMap(offset / Line.BYTES, true).entrySet()) {
-            Line line = each.getValue();
-            long base = each.getKey() * Line.BYTES;
+        for (Map.Entry<Long, DirtyLine> each :
+                lines.tailMap(offset / DirtyLine.BYTES, true).entrySet()) {
+            DirtyLine line = each.getValue();
+            long base = each.getKey() * DirtyLine.BYTES;
             if (base >= end) {
                 break;
             }
-            for (int at = line.next(0); at < Line.BYTES; at = line.next(line.end(at))) {
+            for (int at = line.next(0); at < DirtyLine.BYTES; at = line.next(line.end(at))) {
                 long from = Math.max(base + at, offset);
                 long to = Math.min(base + line.end(at), end);
                 if (from >= to) {
@@ -174,9 +174,9 @@ final class WriteSet {
         return runs;
     }
 
-    private static void close(List<Run> runs, long region, long end, ByteArrayOutputStream bytes) {
+    private static void close(List<WrittenRange> runs, long region, long end, ByteArrayOutputStream bytes) {
         if (bytes.size() > 0) {
-            runs.add(new Run(region, end - bytes.size(), bytes.toByteArray()));
+            runs.add(new WrittenRange(region, end - bytes.size(), bytes.toByteArray()));
             bytes.reset();
         }
     }

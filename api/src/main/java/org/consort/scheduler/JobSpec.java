@@ -27,8 +27,8 @@ public record JobSpec(
         List<String> command,
         Optional<String> directory,
         Map<String, String> environment,
-        Limits limits,
-        Target target,
+        JobLimits limits,
+        JobTarget target,
         List<String> after,
         int attempts) {
 
@@ -76,8 +76,8 @@ public record JobSpec(
                 List.of(command),
                 Optional.empty(),
                 Map.of(),
-                Limits.NONE,
-                Target.ANY,
+                JobLimits.NONE,
+                JobTarget.ANY,
                 List.of(),
                 1);
     }
@@ -105,12 +105,12 @@ public record JobSpec(
     }
 
     /** The same with these limits. */
-    public JobSpec limits(Limits set) {
+    public JobSpec limits(JobLimits set) {
         return new JobSpec(id, command, directory, environment, set, target, after, attempts);
     }
 
     /** The same, but only at these members. */
-    public JobSpec at(Target members) {
+    public JobSpec at(JobTarget members) {
         return new JobSpec(id, command, directory, environment, limits, members, after, attempts);
     }
 

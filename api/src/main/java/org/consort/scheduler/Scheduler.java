@@ -35,5 +35,5 @@ public interface Scheduler {
     CompletableFuture<List<Job>> jobs();
 
     /** The last output of a finished job, or of a job that runs at this member. Empty if there is none. */
-    CompletableFuture<Optional<Output>> output(String id);
+    CompletableFuture<Optional<JobOutput>> output(String id);
 }

@@ -42,7 +42,7 @@ public record AbsentServices(Outcome.Rejected refusal, Map<String, ServiceInfo> 
     }
 
     @Override
-    public CompletableFuture<ServiceInfo> live(String name) {
+    public CompletableFuture<ServiceInfo> ready(String name) {
         return CompletableFuture.failedFuture(new NotExecutedException(refusal.reason(), refusal.detail()));
     }
 
@@ -66,7 +66,7 @@ public record AbsentServices(Outcome.Rejected refusal, Map<String, ServiceInfo> 
     }
 
     @Override
-    public @Nullable Object await(Invocation invocation, Duration patience) {
+    public @Nullable Object await(Invocation invocation, Duration timeout) {
         throw new NotExecutedException(refusal.reason(), refusal.detail());
     }
 

@@ -39,7 +39,7 @@ public final class ServiceBuilder<T> {
      * A member whose results differ from the majority's leaves the group and rejoins with the state of the others. By default such differences are
      * only counted.
      */
-    public ServiceBuilder<T> compared() {
+    public ServiceBuilder<T> ejectOnMismatch() {
         results = ServiceSpec.Results.COMPARED;
         return this;
     }

@@ -12,18 +12,18 @@ final class ServiceProxy implements InvocationHandler {
     private final Class<?> type;
     private final ServiceInterface methods;
     private final String name;
-    private final Duration patience;
+    private final Duration timeout;
 
-    ServiceProxy(Services services, Class<?> type, String name, Duration patience) {
-        if (patience.compareTo(Duration.ofMillis(1)) < 0) {
-            throw new IllegalArgumentException("a timeout of " + patience + " with service '" + name
+    ServiceProxy(Services services, Class<?> type, String name, Duration timeout) {
+        if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
+            throw new IllegalArgumentException("a timeout of " + timeout + " with service '" + name
                     + "': use 1 ms at least, or no call could return a result");
         }
         this.services = services;
         this.type = type;
         this.methods = new ServiceInterface(type);
         this.name = name;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -34,9 +34,7 @@ final class ServiceProxy implements InvocationHandler {
         }
         @Nullable Object[] given = arguments == null ? new Object[0] : arguments;
         Invocation invocation = new Invocation(name, methods.method(method), given);
-        return invocation.method().isAsynchronous()
-                ? services.invoke(invocation)
-                : services.await(invocation, patience);
+        return invocation.method().isAsynchronous() ? services.invoke(invocation) : services.await(invocation, timeout);
     }
 
     private Object ofObject(Object self, Method method, @Nullable Object @Nullable [] arguments) {

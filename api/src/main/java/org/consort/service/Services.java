@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public interface Services {
 
     /** The default timeout of a proxy's blocking calls. */
-    Duration PATIENCE = Duration.ofSeconds(30);
+    Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * Starts to configure an object of this node that is to carry a service. Nothing happens before the builder's last call, which names the
@@ -64,7 +64,7 @@ public interface Services {
      * Completes when the object that is registered at this node serves for the first time, or exceptionally with the reason if the group refuses it, or
      * this node leaves the group.
      */
-    CompletableFuture<ServiceInfo> live(String name);
+    CompletableFuture<ServiceInfo> ready(String name);
 
     /**
      * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes exceptionally with
@@ -72,9 +72,9 @@ public interface Services {
      */
     CompletableFuture<Void> remove(String name);
 
-    /** Returns a proxy for callers, with the timeout {@link #PATIENCE}. */
+    /** Returns a proxy for callers, with the timeout {@link #DEFAULT_TIMEOUT}. */
     default <T> T proxy(Class<T> type, String name) {
-        return proxy(type, name, PATIENCE);
+        return proxy(type, name, DEFAULT_TIMEOUT);
     }
 
     /**
@@ -84,14 +84,14 @@ public interface Services {
      * callback thread. All other methods block.
      *
      * <p>If a service calls another one, each of its objects makes that call: with active replication, it is executed once for each carrier. A call that leads
-     * back to the calling service is refused, or times out after {@link #PATIENCE}.
+     * back to the calling service is refused, or times out after {@link #DEFAULT_TIMEOUT}.
      *
-     * @param patience timeout of a blocking call, after which it throws {@link OutcomeUnknownException}
+     * @param timeout timeout of a blocking call, after which it throws {@link OutcomeUnknownException}
      * @throws IllegalArgumentException if the type is not an interface or can't be encoded, or the timeout is less than 1 ms
      */
-    default <T> T proxy(Class<T> type, String name, Duration patience) {
+    default <T> T proxy(Class<T> type, String name, Duration timeout) {
         check(type, name);
-        ServiceProxy handler = new ServiceProxy(this, type, name, patience);
+        ServiceProxy handler = new ServiceProxy(this, type, name, timeout);
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
@@ -106,18 +106,18 @@ public interface Services {
      * Calls a service. Used by proxies.
      *
      * @return completes on the callback thread; exceptionally with {@link NotExecutedException}, {@link OutcomeUnknownException},
-     *     {@link ServiceFailure}, or an exception that the method declares
+     *     {@link ServiceInvocationException}, or an exception that the method declares
      */
     CompletableFuture<@Nullable Object> invoke(Invocation invocation);
 
     /**
      * Calls a service and waits for the result. Used by proxies. Any thread may call this, except the group's thread.
      *
-     * @param patience the timeout
+     * @param timeout the timeout
      * @throws Throwable the exceptions with which {@link #invoke} completes, and {@link OutcomeUnknownException} after the timeout
      */
     @Nullable
-    Object await(Invocation invocation, Duration patience) throws Throwable;
+    Object await(Invocation invocation, Duration timeout) throws Throwable;
 
     /**
      * Notifies the listener of the services that this member knows: as soon as it is in the group and can call them, and whenever they or their

@@ -134,7 +134,7 @@ public final class Settings {
 
     private static String nearest(String name, List<String> known) {
         return known.stream()
-                .min(Comparator.comparingInt(candidate -> Nearest.distance(name, candidate)))
+                .min(Comparator.comparingInt(candidate -> NameSuggestions.distance(name, candidate)))
                 .orElse("none");
     }
 }

@@ -65,6 +65,6 @@ class HistoryTest {
                         Decision.Outcome.COMMITTED,
                         letters.substring(0, i + 1)))
                 .toList();
-        return new History(new Head(letters.length(), letters), records);
+        return new History(new HistoryHead(letters.length(), letters), records);
     }
 }

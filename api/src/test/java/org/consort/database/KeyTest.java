@@ -23,7 +23,8 @@ class KeyTest {
         assertEquals(longest('b'), longest('a').next());
         assertTrue(longest(0xff).next().compareTo(longest(0xff)) > 0);
         assertFalse(
-                Range.from(longest('a').next()).contains(longest('a')), "a page would begin with the last one's end");
+                KeyRange.from(longest('a').next()).contains(longest('a')),
+                "a page would begin with the last one's end");
     }
 
     @Test
@@ -35,9 +36,9 @@ class KeyTest {
 
     @Test
     void a_prefix_has_all_keys_that_begin_so_and_no_others() {
-        Range range = Range.prefix("a");
+        KeyRange range = KeyRange.prefix("a");
         assertTrue(range.contains(Key.of("a")) && range.contains(Key.of("az")));
         assertFalse(range.contains(Key.of("b")) || range.contains(Key.of("A")));
-        assertTrue(Range.prefix(Key.of(new byte[] {-1})).contains(Key.of(new byte[] {-1, -1})));
+        assertTrue(KeyRange.prefix(Key.of(new byte[] {-1})).contains(Key.of(new byte[] {-1, -1})));
     }
 }

@@ -19,15 +19,15 @@ import org.consort.spi.Slab;
  * </ul>
  *
  * <p>A protocol has no thread, clock, timer, lock, socket, logger or random source. It gets the time as an argument, acts only through the
- * {@link Sink}, and names its next deadline. So the same class runs in the simulator and in production. Every method is called on the group's thread.
- * Frames from others are not trusted: for an invalid one the protocol throws {@link BadFrame}, and its state must not change.
+ * {@link ProtocolContext}, and names its next deadline. So the same class runs in the simulator and in production. Every method is called on the group's thread.
+ * Frames from others are not trusted: for an invalid one the protocol throws {@link BadFrameException}, and its state must not change.
  *
  * <p>The host detects failures. It tells the protocol which members to suspect; the protocol must not suspect a member because it is silent.
  */
 public interface Protocol {
 
     /** Starts the protocol. This is the first call, except for a machine that recovers, see {@link #resume}. */
-    void start(Handover handover, long nowNanos);
+    void start(EpochStart handover, long nowNanos);
 
     /** True if {@link #submit} accepts another block now; false when the window is full. */
     boolean accepts();
@@ -42,7 +42,7 @@ public interface Protocol {
     /**
      * Handles a frame of this protocol and epoch.
      *
-     * @throws BadFrame if it is malformed; nothing has changed then
+     * @throws BadFrameException if it is malformed; nothing has changed then
      */
     void frame(MemberId from, Slab slab, int offset, int length, long nowNanos);
 
@@ -62,7 +62,7 @@ public interface Protocol {
     void crashed(MemberId peer, long nowNanos);
 
     /**
-     * A dead member has taken part in no decision without this one, see {@link Sink#leavesOut}. So the group has not continued elsewhere with its
+     * A dead member has taken part in no decision without this one, see {@link ProtocolContext#leavesOut}. So the group has not continued elsewhere with its
      * help. The host knows this when the dead member's node returns with its files. The call follows {@link #crashed}, perhaps much later.
      */
     default void diedInContact(MemberId peer, long nowNanos) {}
@@ -80,12 +80,12 @@ public interface Protocol {
      */
     void admit(Member joiner, long nowNanos);
 
-    /** Asks for a view without this member itself. {@link Sink#excluded} reports the result. */
+    /** Asks for a view without this member itself. {@link ProtocolContext#excluded} reports the result. */
     void leave(long nowNanos);
 
     /**
      * Adds this member's answer to a vote, if the protocol can collect answers. Every member of the view is expected to answer.
-     * {@link Sink#collected} reports the collected answers at one member. A change of the view may lose a collection; the caller then asks again.
+     * {@link ProtocolContext#collected} reports the collected answers at one member. A change of the view may lose a collection; the caller then asks again.
      *
      * @param ballot identifies the vote
      * @param answer at most {@link Tally#ANSWER_LIMIT} bytes, copied; an empty one abstains, so that nobody waits for it
@@ -96,7 +96,7 @@ public interface Protocol {
     }
 
     /**
-     * Asks for a point from which a read of this member's state is linearizable, without an entry of the log. {@link Sink#readable} reports it, in
+     * Asks for a point from which a read of this member's state is linearizable, without an entry of the log. {@link ProtocolContext#readable} reports it, in
      * any order, or never if this member leaves the group before.
      *
      * @param token identifies the request
@@ -107,7 +107,7 @@ public interface Protocol {
     }
 
     /**
-     * Stores the records that are needed to continue from the state that is delivered here now, with {@link Sink#store} during this call. The host
+     * Stores the records that are needed to continue from the state that is delivered here now, with {@link ProtocolContext#store} during this call. The host
      * stores a snapshot of that state with them. Called before anything else is stored, and again when there are many records. Earlier records are
      * dropped when the snapshot and the new records are stable; only then comes the first call of {@link #stored}.
      *
@@ -117,7 +117,7 @@ public interface Protocol {
         return false;
     }
 
-    /** Everything that was stored before {@link Sink#sync} returned this number, or a smaller one, is stable. */
+    /** Everything that was stored before {@link ProtocolContext#sync} returned this number, or a smaller one, is stable. */
     default void stored(long token, long nowNanos) {}
 
     /**
@@ -137,11 +137,11 @@ public interface Protocol {
      * directions use the processes' present identities; within the protocol, members have the identities that are in the log.
      *
      * <p>The protocol accepts no submissions. Together with the other members that have returned, it finds out which entries may have been
-     * acknowledged, and delivers them. It then ends the epoch with a view of those members under their present identities: {@link Sink#resumed}.
+     * acknowledged, and delivers them. It then ends the epoch with a view of those members under their present identities: {@link ProtocolContext#resumed}.
      *
      * @param handover the state of the snapshot that belongs to the first record; without records, the beginning of the epoch
      */
-    default void resume(Handover handover, long nowNanos) {
+    default void resume(EpochStart handover, long nowNanos) {
         throw new IllegalStateException("this protocol stores no records");
     }
 
@@ -162,7 +162,7 @@ public interface Protocol {
      * recover missing blocks.
      *
      * @return this member's submitted blocks that were not delivered, oldest first, each retained once for the caller. They include broadcast blocks
-     *     that were delivered here at once but may be missing at other members, and all blocks after the end of the epoch, see {@link Sink#isOver}
+     *     that were delivered here at once but may be missing at other members, and all blocks after the end of the epoch, see {@link ProtocolContext#isOver}
      */
     List<Block> stop();
 
@@ -171,8 +171,8 @@ public interface Protocol {
      * operator forces the group to continue with the reachable members. A protocol that does not support this loses everything that is not delivered
      * here.
      */
-    default Salvage salvage() {
-        return Salvage.NONE;
+    default UndeliveredTail salvage() {
+        return UndeliveredTail.NONE;
     }
 
     /** The last call: releases all slabs. */

@@ -11,7 +11,7 @@ import org.consort.spi.Slab;
 
 /**
  * Reads bytes from the network and does not trust them. Each length, count and range is checked before memory is allocated. For invalid bytes it
- * throws {@link BadFrame} and nothing else. The counterpart of {@link Frame}.
+ * throws {@link BadFrameException} and nothing else. The counterpart of {@link Frame}.
  *
  * <p>A protocol creates a reader for each frame, reads the frame to {@link #atEnd}, and only then acts on it. So an invalid frame changes nothing. To
  * read a frame twice, first to check it and then to process it, use a {@link #copy} for the first time.
@@ -138,7 +138,7 @@ public final class Reader {
                     .decode(bytes.slice(at, length))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new BadFrame("text that is not UTF-8");
+            throw new BadFrameException("text that is not UTF-8");
         }
     }
 
@@ -159,19 +159,19 @@ public final class Reader {
         try {
             return new MemberId(name, incarnation);
         } catch (IllegalArgumentException e) {
-            throw new BadFrame("a member with a bad name");
+            throw new BadFrameException("a member with a bad name");
         }
     }
 
-    /** Throws {@link BadFrame} if there are bytes left. */
+    /** Throws {@link BadFrameException} if there are bytes left. */
     public void atEnd() {
         check(position == end, "bytes left over");
     }
 
-    /** Throws {@link BadFrame} with this message if the condition is false. */
+    /** Throws {@link BadFrameException} with this message if the condition is false. */
     public void check(boolean holds, String otherwise) {
         if (!holds) {
-            throw new BadFrame(otherwise);
+            throw new BadFrameException(otherwise);
         }
     }
 

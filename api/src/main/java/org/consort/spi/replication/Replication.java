@@ -13,13 +13,13 @@ import org.consort.MemberId;
  *
  * <p><em>Log events</em> ({@link #ordered}, {@link #said}, {@link #changed}) come in the same order at all members. Only they may change the state
  * that {@link #save} writes. <em>Local events</em> ({@link #executed}, {@link #attempted}) come only where the object is. If they matter to other
- * members, the algorithm has to {@linkplain Site#say send a message}. All methods are called on the group's thread, so they must not block. They must
+ * members, the algorithm has to {@linkplain ReplicationContext#say send a message}. All methods are called on the group's thread, so they must not block. They must
  * not read a clock or a random source.
  */
 public interface Replication {
 
-    /** A call was added to the log, and at least one member carries the service. Only here {@link Site#refuse} may be called. */
-    void ordered(Call call);
+    /** A call was added to the log, and at least one member carries the service. Only here {@link ReplicationContext#refuse} may be called. */
+    void ordered(ServiceCall call);
 
     /**
      * A carrier's message was added to the log.
@@ -40,11 +40,11 @@ public interface Replication {
      */
     void changed(List<MemberId> carriers, List<MemberId> present, long index);
 
-    /** This member's object has executed a call of {@link Site#execute}. The calls are reported in their order. */
-    default void executed(Call call, ByteBuffer result) {}
+    /** This member's object has executed a call of {@link ReplicationContext#execute}. The calls are reported in their order. */
+    default void executed(ServiceCall call, ByteBuffer result) {}
 
-    /** This member's object has executed the calls of {@link Site#attempt}. */
-    default void attempted(Attempt attempt) {}
+    /** This member's object has executed the calls of {@link ReplicationContext#attempt}. */
+    default void attempted(SpeculativeResult attempt) {}
 
     /** Writes the replicated state. Called on the group's thread. */
     void save(DataOutput out) throws IOException;

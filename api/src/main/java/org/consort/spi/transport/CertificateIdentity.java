@@ -13,7 +13,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
  * Signs with this node's private key, and verifies what others have signed with theirs. Thread-safe.

@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.consort.spi.PrivateFile;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
  * The certificate of this node, and the certificates that it trusts. A certificate belongs to a member if the member's name is its common name, or

@@ -76,7 +76,7 @@ public interface Channel {
      * <p>A transport with certificates signs the message. It is valid only as long as the member's present certificate is trusted, so a member that runs
      * for long has to get a new message from time to time.
      *
-     * @param content at most {@link #REPORT_LIMIT_BYTES}; if the channel has a {@link Guard}, {@link Guard#TOKEN_LIMIT} more, for a proof
+     * @param content at most {@link #REPORT_LIMIT_BYTES}; if the channel has a {@link LinkAuthenticator}, {@link LinkAuthenticator#TOKEN_LIMIT} more, for a proof
      * @return empty if the transport does not accept such messages
      * @throws IllegalArgumentException if the content is too long
      */

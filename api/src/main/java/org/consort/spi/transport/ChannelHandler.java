@@ -35,12 +35,12 @@ public interface ChannelHandler {
     /** The link has room again after {@link Channel.Offer#BUSY}. */
     void writable(MemberId peer);
 
-    /** There is evidence that a process has ended, see {@link Evidence}. */
-    void crashed(MemberId peer, Evidence evidence);
+    /** There is evidence that a process has ended, see {@link CrashEvidence}. */
+    void crashed(MemberId peer, CrashEvidence evidence);
 
     /**
      * Another process reports that this member has ended, see {@link Channel#crashReport}. Reports may come more than once. If neither the
-     * transport has certificates nor the channel a {@link Guard}, anybody who can reach the port can send them.
+     * transport has certificates nor the channel a {@link LinkAuthenticator}, anybody who can reach the port can send them.
      *
      * @param content what the member had passed to {@link Channel#crashReport} last
      */

@@ -12,7 +12,8 @@ import org.consort.MemberId;
  * @param probeNanos interval in which the channel tries to reconnect a link, in nanoseconds; the first attempt is made at once
  * @param guard authenticates the other end of each link; empty if there is no authentication
  */
-public record ChannelRequest(String group, MemberId self, int frameLimitBytes, long probeNanos, Optional<Guard> guard) {
+public record ChannelRequest(
+        String group, MemberId self, int frameLimitBytes, long probeNanos, Optional<LinkAuthenticator> guard) {
 
     /** Separates the group's name from the security level. No name contains this character. */
     public static final String LEVEL_MARK = "+";

@@ -34,7 +34,7 @@ class ProtocolValuesTest {
         View view = new View(1, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(self));
         List<Block> pending = new ArrayList<>(List.of(new Block(0, Delivery.ATOMIC, 1, SLAB, 0, 4)));
 
-        Handover handover = new Handover(1, view, 2, pending);
+        EpochStart handover = new EpochStart(1, view, 2, pending);
         pending.clear();
 
         assertEquals(1, handover.pending().size());
@@ -57,7 +57,7 @@ class ProtocolValuesTest {
 
     @Test
     void a_bad_frame_costs_no_stack_trace() {
-        BadFrame bad = new BadFrame("length 7 is beyond the frame");
+        BadFrameException bad = new BadFrameException("length 7 is beyond the frame");
 
         assertEquals("length 7 is beyond the frame", bad.getMessage());
         assertEquals(0, bad.getStackTrace().length);

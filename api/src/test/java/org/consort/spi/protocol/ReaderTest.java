@@ -26,7 +26,7 @@ class ReaderTest {
     void reads_what_a_frame_was_filled_with() {
         Frame frame = new Frame().putByte(200).putInt(-5).putLong(1L << 59).putInt(3);
         frame.putCopy(ByteBuffer.wrap(new byte[] {1, 2, 3}));
-        Members.write(frame, List.of(MEMBER));
+        MemberCodec.write(frame, List.of(MEMBER));
 
         Reader in = Reader.of(bytesOf(frame));
 
@@ -34,7 +34,7 @@ class ReaderTest {
         assertEquals(-5, in.getInt());
         assertEquals(1L << 59, in.getCounter());
         assertArrayEquals(new byte[] {1, 2, 3}, in.getBytes(3));
-        assertEquals(List.of(MEMBER), Members.readAll(in, 1));
+        assertEquals(List.of(MEMBER), MemberCodec.readAll(in, 1));
         in.atEnd();
     }
 
@@ -44,7 +44,7 @@ class ReaderTest {
         Reader in = new Reader(slab, 4, 6);
         assertEquals(0, in.getInt());
         assertEquals(2, in.remaining());
-        assertThrows(BadFrame.class, in::getInt);
+        assertThrows(BadFrameException.class, in::getInt);
         assertEquals(8, in.position());
         assertEquals(8, in.skip(2));
         in.atEnd();
@@ -79,7 +79,7 @@ class ReaderTest {
     @Test
     void survives_any_bytes_in_place_of_members() {
         Frame frame = new Frame();
-        Members.write(frame, List.of(MEMBER, MEMBER));
+        MemberCodec.write(frame, List.of(MEMBER, MEMBER));
         byte[] good = bytesOf(frame);
         Random random = new Random(1);
         for (int i = 0; i < 20_000; i++) {
@@ -88,8 +88,8 @@ class ReaderTest {
                 bad[random.nextInt(bad.length)] = (byte) random.nextInt();
             }
             try {
-                assertTrue(Members.readAll(Reader.of(bad), 2).size() <= 2);
-            } catch (BadFrame expected) {
+                assertTrue(MemberCodec.readAll(Reader.of(bad), 2).size() <= 2);
+            } catch (BadFrameException expected) {
                 // The only answer that is allowed.
             }
         }
@@ -97,7 +97,7 @@ class ReaderTest {
 
     private static void refuses(Frame frame, Consumer<Reader> read) {
         Reader in = Reader.of(bytesOf(frame));
-        assertThrows(BadFrame.class, () -> read.accept(in));
+        assertThrows(BadFrameException.class, () -> read.accept(in));
     }
 
     private static byte[] bytesOf(Frame frame) {

@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
+import org.consort.ProtocolStack;
 import org.consort.Registration;
-import org.consort.Stack;
 import org.consort.View;
 import org.consort.control.Change;
 import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
-import org.consort.control.Head;
+import org.consort.control.HistoryHead;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
@@ -62,7 +62,7 @@ public final class DemoMember implements GroupListener {
         this.context = context;
         this.group = group;
         this.text = new TextState(gaps);
-        this.control = group.abstraction(Control.class);
+        this.control = group.get(Control.class);
         this.link = dial(Path.of(String.valueOf(settings.get("socket"))));
         link.send("hello " + settings.get("member"));
         this.handling = control.register(TYPE, text);
@@ -153,7 +153,7 @@ public final class DemoMember implements GroupListener {
     }
 
     private void change(String protocol) {
-        var unused = group.changeStack(Stack.of(protocol)).thenAccept(outcome -> link.send("stack " + outcome));
+        var unused = group.changeStack(ProtocolStack.of(protocol)).thenAccept(outcome -> link.send("stack " + outcome));
     }
 
     /**
@@ -176,7 +176,7 @@ public final class DemoMember implements GroupListener {
     }
 
     private void report() {
-        Head head = control.history().head();
+        HistoryHead head = control.history().head();
         link.send("report " + head.count() + " " + head.hash() + " " + text.size() + " " + text.doubles() + " "
                 + digest());
     }

@@ -9,7 +9,7 @@ import java.util.BitSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.control.Execution;
+import org.consort.control.ChangeExecution;
 import org.consort.control.InlineHandler;
 
 /**
@@ -41,7 +41,7 @@ final class TextState implements InlineHandler {
     }
 
     @Override
-    public ByteBuffer apply(Execution execution) {
+    public ByteBuffer apply(ChangeExecution execution) {
         ByteBuffer argument = execution.argument();
         int number = argument.getInt();
         byte[] text = new byte[argument.remaining()];

@@ -8,15 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consort.Registration;
 import org.consort.Reply;
+import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementInfo;
+import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
+import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Own;
-import org.consort.equilibrium.Refusal;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** Equilibrium agreement: what members agree on without a log entry for each proposal. This node proposes on behalf of all its clients. */
 final class AgreementHandlers {
@@ -60,12 +60,12 @@ final class AgreementHandlers {
         }
         if (all.isEmpty()) {
             throw Refusals.refused(
-                    Refusal.NO_SUCH_AGREEMENT.name(),
+                    AgreementError.NO_SUCH_AGREEMENT.name(),
                     "no agreement '" + name + "' here, and no other; PUT to its path opens one");
         }
-        String nearest = Nearest.to(name, all.keySet()).get(0);
+        String nearest = NameSuggestions.to(name, all.keySet()).get(0);
         throw Refusals.refused(
-                        Refusal.NO_SUCH_AGREEMENT.name(),
+                        AgreementError.NO_SUCH_AGREEMENT.name(),
                         "no agreement '" + name + "' here; nearest: '" + nearest + "'")
                 .with("nearest", nearest);
     }
@@ -89,20 +89,20 @@ final class AgreementHandlers {
         return facts;
     }
 
-    private static Map<String, Object> kindFacts(Kind<?> kind) {
+    private static Map<String, Object> kindFacts(AgreementKind<?> kind) {
         Map<String, Object> facts = new LinkedHashMap<>();
-        if (kind instanceof Own own) {
+        if (kind instanceof CustomKind own) {
             facts.put("kind", "own");
             facts.put("contraction", own.contraction());
         } else {
-            facts.put("kind", kind instanceof Join ? "join" : kind instanceof Average ? "average" : "midpoint");
+            facts.put("kind", kind instanceof MaxMap ? "join" : kind instanceof Average ? "average" : "midpoint");
         }
         facts.put("epsilon", kind.epsilon());
         return facts;
     }
 
     private static ApiResponse open(ApiRequest request) throws InterruptedException {
-        Kind<?> kind = kind(request, request.fields());
+        AgreementKind<?> kind = kind(request, request.fields());
         Equilibrium equilibrium = request.model(Equilibrium.class);
         return ApiResponse.acked(
                 Replies.done(request, () -> equilibrium.open(request.variable("agreement"), kind))
@@ -110,7 +110,7 @@ final class AgreementHandlers {
                 Map.of());
     }
 
-    private static Kind<?> kind(ApiRequest request, JsonFields fields) {
+    private static AgreementKind<?> kind(ApiRequest request, JsonFields fields) {
         String name = fields.text("kind");
         if (fields.has("contraction") != name.equals("own")) {
             throw fields.wrong("contraction", "names the function of kind 'own', and goes with no other");
@@ -120,15 +120,15 @@ final class AgreementHandlers {
         }
         double epsilon = fields.has("epsilon") ? fields.decimal("epsilon") : EPSILON;
         return request.ask(() -> switch (name) {
-            case "join" -> new Join();
+            case "join" -> new MaxMap();
             case "midpoint" -> new Midpoint(epsilon);
             case "average" -> new Average(epsilon);
-            case "own" -> new Own(fields.text("contraction"), epsilon);
+            case "own" -> new CustomKind(fields.text("contraction"), epsilon);
             default ->
                 throw fields.wrong(
                         "kind",
                         "is '" + name + "'; nearest known: '"
-                                + Nearest.to(name, KINDS).get(0) + "'");
+                                + NameSuggestions.to(name, KINDS).get(0) + "'");
         });
     }
 
@@ -145,7 +145,7 @@ final class AgreementHandlers {
         JsonFields fields = request.fields();
         Equilibrium equilibrium = request.model(Equilibrium.class);
         Replies.now(request, () -> {
-            if (info.kind() instanceof Join join) {
+            if (info.kind() instanceof MaxMap join) {
                 equilibrium.propose(info.name(), join, fields.numbers("value"));
             } else {
                 equilibrium.propose(info.name(), ofNumbers(info.kind()), fields.decimal("value"));
@@ -157,12 +157,12 @@ final class AgreementHandlers {
 
     /** All kinds but {@code join} agree on numbers. */
     @SuppressWarnings("unchecked")
-    private static Kind<Double> ofNumbers(Kind<?> kind) {
-        return (Kind<Double>) kind;
+    private static AgreementKind<Double> ofNumbers(AgreementKind<?> kind) {
+        return (AgreementKind<Double>) kind;
     }
 
     /** Waits for members to settle, since an HTTP client can't be called back. Tries again if another proposal came first. */
-    private static <T> ApiResponse freeze(ApiRequest request, Kind<T> kind) {
+    private static <T> ApiResponse freeze(ApiRequest request, AgreementKind<T> kind) {
         Duration timeout = request.within(request.fields().millis("waitMillis"));
         Freezing<T> freezing = new Freezing<>(
                 request.model(Equilibrium.class),
@@ -178,14 +178,14 @@ final class AgreementHandlers {
     }
 
     /** Freezes an agreement when its members have settled, or refuses at the deadline. */
-    private record Freezing<T>(Equilibrium equilibrium, String name, Kind<T> kind, long deadlineNanos) {
+    private record Freezing<T>(Equilibrium equilibrium, String name, AgreementKind<T> kind, long deadlineNanos) {
 
         CompletableFuture<Reply<T>> result() {
             return equilibrium.freeze(name, kind).thenCompose(reply -> {
                 long left = deadlineNanos - System.nanoTime();
                 return left > 0
                                 && reply.refusal()
-                                        .filter(Refusal.NOT_SETTLED::equals)
+                                        .filter(AgreementError.NOT_SETTLED::equals)
                                         .isPresent()
                         ? settled(left).thenCompose(settled -> result())
                         : CompletableFuture.completedFuture(reply);

@@ -102,7 +102,7 @@ final class ApiRequest {
     /** A model of the group. */
     <T> T model(Class<T> type) {
         try {
-            return group().abstraction(type);
+            return group().get(type);
         } catch (IllegalArgumentException e) {
             throw new Problem(Problem.NOT_FOUND, "no-such-model", String.valueOf(e.getMessage()));
         }

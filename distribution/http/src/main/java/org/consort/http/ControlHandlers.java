@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.consort.control.Change;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
 import org.consort.control.History;
 import org.consort.control.HistoryRecord;
 import org.consort.control.Result;
-import org.consort.control.Rule;
 import org.consort.control.Target;
 
 /** Peer-to-peer control: changes that members execute, and their history. */
@@ -109,12 +109,12 @@ final class ControlHandlers {
         return fields.textIf("where").map(Target::where).orElse(Target.all());
     }
 
-    private static Rule rule(String text) {
+    private static CommitRule rule(String text) {
         return switch (text) {
-            case "all" -> Rule.all();
-            case "majority" -> Rule.majority();
-            case "any" -> Rule.any();
-            default -> text.matches("[0-9]{1,6}") ? Rule.atLeast(Integer.parseInt(text)) : Rule.named(text);
+            case "all" -> CommitRule.all();
+            case "majority" -> CommitRule.majority();
+            case "any" -> CommitRule.any();
+            default -> text.matches("[0-9]{1,6}") ? CommitRule.atLeast(Integer.parseInt(text)) : CommitRule.named(text);
         };
     }
 

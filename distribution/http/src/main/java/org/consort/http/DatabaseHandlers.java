@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.consort.Reply;
-import org.consort.database.Committed;
+import org.consort.database.CommitResult;
 import org.consort.database.Database;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
-import org.consort.database.Range;
-import org.consort.database.Reading;
+import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
@@ -84,7 +84,7 @@ final class DatabaseHandlers {
         if (limit < 1 || limit > MOST_ROWS) {
             throw Query.wrong("limit", "is to be from 1 to " + MOST_ROWS);
         }
-        Range range = request.ask(() -> range(request.query()));
+        KeyRange range = request.ask(() -> range(request.query()));
         protectJobs(request, request.variable("table"));
         return reading(request, reading -> {
             List<Row> rows = reading.scan(request.variable("table"), range, (int) limit);
@@ -96,14 +96,14 @@ final class DatabaseHandlers {
         });
     }
 
-    private static Range range(Query query) {
+    private static KeyRange range(Query query) {
         if (query.bytes("prefix").isPresent()) {
             if (query.bytes("from").isPresent() || query.bytes("to").isPresent()) {
                 throw Query.wrong("prefix", "goes without 'from' and 'to'");
             }
-            return Range.prefix(Key.of(query.bytes("prefix").get()));
+            return KeyRange.prefix(Key.of(query.bytes("prefix").get()));
         }
-        return new Range(
+        return new KeyRange(
                 query.bytes("from").map(Key::of).orElse(Key.FIRST),
                 query.bytes("to").map(Key::of));
     }
@@ -112,13 +112,13 @@ final class DatabaseHandlers {
      * Reads from one revision: this node's state for a local read or, for a linearizable one, a state with every write
      * that was acknowledged before.
      */
-    private static ApiResponse reading(ApiRequest request, Function<Reading, ApiResponse> response)
+    private static ApiResponse reading(ApiRequest request, Function<DatabaseSnapshot, ApiResponse> response)
             throws InterruptedException {
         Database database = request.model(Database.class);
-        Reading opened = request.isLocal()
-                ? Replies.now(request, database::now)
-                : Replies.done(request, database::latest).value();
-        try (Reading reading = opened) {
+        DatabaseSnapshot opened = request.isLocal()
+                ? Replies.now(request, database::snapshot)
+                : Replies.done(request, database::linearizableSnapshot).value();
+        try (DatabaseSnapshot reading = opened) {
             return Replies.now(request, () -> response.apply(reading));
         }
     }
@@ -133,7 +133,7 @@ final class DatabaseHandlers {
         return acked(Replies.done(
                 request,
                 () -> revision.isPresent()
-                        ? database.compareAndPut(table, key, revision.get(), value)
+                        ? database.putIfRevision(table, key, revision.get(), value)
                         : database.put(table, key, value)));
     }
 
@@ -160,7 +160,7 @@ final class DatabaseHandlers {
         Transaction transaction = request.ask(() -> TransactionJson.transaction(request.fields()));
         transaction.steps().forEach(step -> protectJobs(request, step.table()));
         Database database = request.model(Database.class);
-        Reply.Done<Committed> done = Replies.done(request, () -> database.submit(transaction));
+        Reply.Done<CommitResult> done = Replies.done(request, () -> database.submit(transaction));
         List<Object> rows = new ArrayList<>();
         done.value()
                 .rows()

@@ -18,11 +18,11 @@ import org.consort.GroupListener;
 import org.consort.Member;
 import org.consort.Message;
 import org.consort.Outcome;
+import org.consort.ProtocolStack;
 import org.consort.Receipt;
-import org.consort.Stack;
 import org.consort.View;
 import org.consort.control.Control;
-import org.consort.control.Head;
+import org.consort.control.HistoryHead;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,9 +156,9 @@ final class EventBuffer implements GroupListener {
     }
 
     /** The head of the history of changes. Members with the same number of changes have the same hash. */
-    private Optional<Head> head() {
+    private Optional<HistoryHead> head() {
         try {
-            return Optional.of(group.abstraction(Control.class).history().head());
+            return Optional.of(group.get(Control.class).history().head());
         } catch (IllegalArgumentException e) {
             // A group without this model has no digest.
             return Optional.empty();
@@ -166,7 +166,7 @@ final class EventBuffer implements GroupListener {
     }
 
     @Override
-    public void onStack(Stack stack, long epoch) {
+    public void onStack(ProtocolStack stack, long epoch) {
         Map<String, Object> facts = Map.of("stack", GroupJson.stack(stack));
         put(new GroupEvent(new Receipt(epoch, last.index()), "stack", EVENT_BYTES, () -> facts));
     }

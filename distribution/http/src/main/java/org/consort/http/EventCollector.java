@@ -8,8 +8,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Message;
+import org.consort.ProtocolStack;
 import org.consort.Registration;
-import org.consort.Stack;
 import org.consort.View;
 
 /**
@@ -137,7 +137,7 @@ final class EventCollector implements GroupListener {
     }
 
     @Override
-    public void onStack(Stack stack, long epoch) {
+    public void onStack(ProtocolStack stack, long epoch) {
         written().onStack(stack, epoch);
     }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +77,7 @@ final class EventHistory implements GroupListener {
     }
 
     @Override
-    public void onStack(Stack stack, long epoch) {
+    public void onStack(ProtocolStack stack, long epoch) {
         add("stack", Map.of("stack", GroupJson.stack(stack), "epoch", epoch));
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consort.Message;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.View;
 
@@ -48,7 +48,7 @@ final class GroupHandlers {
                                 Problem.UNAVAILABLE,
                                 "no-view",
                                 "no view yet: the group is " + request.group().state() + ". "
-                                        + request.group().why())
+                                        + request.group().stateDetail())
                         .later());
     }
 
@@ -89,10 +89,10 @@ final class GroupHandlers {
     }
 
     /** The stack that a client asks for. What it does not change is left open, so that it can't undo an operator's concurrent change. */
-    private static Stack permittedStack(ApiRequest request) {
+    private static ProtocolStack permittedStack(ApiRequest request) {
         JsonFields fields = request.fields();
-        Stack present = request.group().stack();
-        Stack stack = new Stack(
+        ProtocolStack present = request.group().stack();
+        ProtocolStack stack = new ProtocolStack(
                 fields.text("protocol"),
                 fields.textIf("transport")
                         .filter(name -> !name.equals(present.transport()))
@@ -111,7 +111,7 @@ final class GroupHandlers {
     }
 
     private static ApiResponse changeStack(ApiRequest request) throws InterruptedException {
-        Stack stack = permittedStack(request);
+        ProtocolStack stack = permittedStack(request);
         StackOutcome outcome =
                 request.await(request.group().changeStack(stack)).orElseThrow(() -> Refusals.late(request));
         if (outcome instanceof StackOutcome.Changed changed) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Group;
 import org.consort.Member;
+import org.consort.ProtocolStack;
 import org.consort.Receipt;
-import org.consort.Stack;
 import org.consort.View;
 
 /** The state of groups as JSON. Numbers that serve as names (lines, incarnations) are strings of hexadecimal digits. */
@@ -23,7 +23,7 @@ final class GroupJson {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("name", group.name());
         facts.put("state", group.state());
-        facts.put("why", group.why());
+        facts.put("why", group.stateDetail());
         facts.put("self", group.self().name());
         facts.put("incarnation", Long.toHexString(group.self().incarnation()));
         facts.put("epoch", group.epoch());
@@ -62,7 +62,7 @@ final class GroupJson {
         return facts;
     }
 
-    static Map<String, Object> stack(Stack stack) {
+    static Map<String, Object> stack(ProtocolStack stack) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("protocol", stack.protocol());
         facts.put("transport", stack.transport());

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.Group;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** The current groups of this node. Thread-safe. */
 final class GroupTracker {
@@ -45,7 +45,8 @@ final class GroupTracker {
     }
 
     private Problem missing(String name) {
-        List<String> nearest = Nearest.to(name, groups.stream().map(Group::name).toList());
+        List<String> nearest =
+                NameSuggestions.to(name, groups.stream().map(Group::name).toList());
         String offer = nearest.isEmpty()
                 ? "this node is in no group: 'consort status' tells why"
                 : "nearest: '" + nearest.get(0) + "'";

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.consort.scheduler.Job;
-import org.consort.scheduler.Output;
+import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerException;
 
@@ -103,7 +103,7 @@ final class JobHandlers {
         checkReader(request);
         String id = request.variable("job");
         Scheduler scheduler = scheduler(request);
-        Optional<Output> output = answer(request, scheduler.output(id));
+        Optional<JobOutput> output = answer(request, scheduler.output(id));
         if (output.isEmpty()) {
             Job job = answer(request, scheduler.job(id)).orElseThrow(() -> none(id));
             throw new Problem(
@@ -119,7 +119,7 @@ final class JobHandlers {
     }
 
     /** Only the end of the output is kept, which may begin in the middle of a character. */
-    private static ByteBuffer wholeCharacters(Output output) {
+    private static ByteBuffer wholeCharacters(JobOutput output) {
         ByteBuffer tail = output.tail();
         if (output.total() > tail.remaining()) {
             for (int i = 1; i < LONGEST_CHARACTER && tail.hasRemaining() && isInside(tail.get(tail.position())); i++) {

@@ -2,9 +2,9 @@ package org.consort.http;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Limits;
-import org.consort.scheduler.Target;
+import org.consort.scheduler.JobTarget;
 
 /** Parses a job in JSON. */
 final class JobOrder {
@@ -45,18 +45,18 @@ final class JobOrder {
                 fields.textIf("directory"),
                 fields.texts("environment"),
                 limits(fields),
-                new Target(fields.textIf("member"), fields.texts("having")),
+                new JobTarget(fields.textIf("member"), fields.texts("having")),
                 fields.list("after"),
                 small(fields, "attempts", 1));
     }
 
-    private static Limits limits(JsonFields fields) {
+    private static JobLimits limits(JsonFields fields) {
         Optional<Duration> cpu = fields.numberIf("cpuSeconds").map(Duration::ofSeconds);
-        return new Limits(
+        return new JobLimits(
                 fields.millis("timeMillis"),
                 cpu,
                 fields.numberIf("memoryBytes").orElse(0L),
-                small(fields, "outputBytes", Limits.OUTPUT_BYTES));
+                small(fields, "outputBytes", JobLimits.OUTPUT_BYTES));
     }
 
     private static int small(JsonFields fields, String name, int otherwise) {

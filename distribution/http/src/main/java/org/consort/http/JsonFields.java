@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** Reads the fields of a JSON object with their types. If one is invalid, throws a {@link Problem} that names the field. */
 final class JsonFields {
@@ -29,7 +29,7 @@ final class JsonFields {
                 .filter(name -> !known.contains(name))
                 .findFirst()
                 .ifPresent(name -> {
-                    throw unknown("field", where + name, Nearest.to(name, known));
+                    throw unknown("field", where + name, NameSuggestions.to(name, known));
                 });
     }
 

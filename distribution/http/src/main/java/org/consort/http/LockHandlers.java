@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Reply;
 import org.consort.database.Database;
-import org.consort.database.Grant;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
 
 /** Locks of the database. An HTTP client may disappear without notice, so each of its locks has a lease. */
 final class LockHandlers {
@@ -69,13 +69,13 @@ final class LockHandlers {
                 Optional.empty()));
         request.scopes().forEach(scope -> DatabaseHandlers.protectJobs(apiRequest, scope.table()));
         Database database = apiRequest.model(Database.class);
-        CompletableFuture<Reply<Grant>> locked = apiRequest.ask(() -> database.lock(request));
+        CompletableFuture<Reply<LockHandle>> locked = apiRequest.ask(() -> database.lock(request));
         return ApiResponse.later(
                 apiRequest.inTime(locked).thenApply(LockHandlers::granted), () -> release(database, locked));
     }
 
-    private static ApiResponse granted(Reply<Grant> reply) {
-        Grant grant = Replies.done(reply).value();
+    private static ApiResponse granted(Reply<LockHandle> reply) {
+        LockHandle grant = Replies.done(reply).value();
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("lock", grant.lock());
         facts.put("token", grant.token().toString());
@@ -83,40 +83,40 @@ final class LockHandlers {
     }
 
     /** The client has disconnected, so it will never release the lock. */
-    private static void release(Database database, CompletableFuture<Reply<Grant>> locked) {
+    private static void release(Database database, CompletableFuture<Reply<LockHandle>> locked) {
         if (!locked.cancel(false)
                 && !locked.isCompletedExceptionally()
-                && locked.join() instanceof Reply.Done<Grant> granted) {
+                && locked.join() instanceof Reply.Done<LockHandle> granted) {
             var unused = database.unlock(granted.value());
         }
     }
 
     private static LockRequest.Scope scope(JsonFields fields) {
-        Range range = Range.all();
+        KeyRange range = KeyRange.all();
         if (fields.has("prefix")) {
-            range = Range.prefix(fields.text("prefix"));
+            range = KeyRange.prefix(fields.text("prefix"));
         } else if (fields.has("key") || fields.has("keyBase64")) {
-            range = Range.only(TransactionJson.key(fields));
+            range = KeyRange.only(TransactionJson.key(fields));
         }
         return new LockRequest.Scope(fields.text("table"), range, !fields.flag("shared"));
     }
 
     private static ApiResponse renew(ApiRequest request) throws InterruptedException {
         Duration lease = request.fields().millis("leaseMillis").orElse(LEASE);
-        Grant grant = grant(request);
+        LockHandle grant = grant(request);
         Database database = request.model(Database.class);
         return ApiResponse.acked(
                 Replies.done(request, () -> database.renew(grant, lease)).receipt(), Map.of());
     }
 
     private static ApiResponse unlock(ApiRequest request) throws InterruptedException {
-        Grant grant = grant(request);
+        LockHandle grant = grant(request);
         Database database = request.model(Database.class);
         return ApiResponse.acked(
                 Replies.done(request, () -> database.unlock(grant)).receipt(), Map.of());
     }
 
-    private static Grant grant(ApiRequest request) {
+    private static LockHandle grant(ApiRequest request) {
         String token = request.query().text("token").orElseThrow(() -> Query.missing("token"));
         return request.ask(() -> TransactionJson.grant(Long.parseLong(request.variable("lock")), token));
     }

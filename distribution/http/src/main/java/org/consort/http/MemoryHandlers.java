@@ -7,27 +7,27 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.consort.Reply;
 import org.consort.memory.Memory;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.RegionInfo;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
 
 /** Shared memory. Each request has its own session, so its writes are published with the request. */
 final class MemoryHandlers {
 
     private static final String REGION = "/v1/groups/{group}/memory/{region}";
-    private static final Map<String, Type<?>> TYPES = new LinkedHashMap<>();
-    private static final Map<Type<?>, Function<String, ?>> PARSERS = Map.of(
-            Type.BYTE, Byte::valueOf,
-            Type.SHORT, Short::valueOf,
-            Type.INT, Integer::valueOf,
-            Type.LONG, Long::valueOf,
-            Type.FLOAT, Float::valueOf,
-            Type.DOUBLE, Double::valueOf);
+    private static final Map<String, NumberType<?>> TYPES = new LinkedHashMap<>();
+    private static final Map<NumberType<?>, Function<String, ?>> PARSERS = Map.of(
+            NumberType.BYTE, Byte::valueOf,
+            NumberType.SHORT, Short::valueOf,
+            NumberType.INT, Integer::valueOf,
+            NumberType.LONG, Long::valueOf,
+            NumberType.FLOAT, Float::valueOf,
+            NumberType.DOUBLE, Double::valueOf);
 
     static {
-        TYPES.put(Type.LONG.toString(), Type.LONG);
-        Type.all().forEach(type -> TYPES.put(type.toString(), type));
+        TYPES.put(NumberType.LONG.toString(), NumberType.LONG);
+        NumberType.all().forEach(type -> TYPES.put(type.toString(), type));
     }
 
     private MemoryHandlers() {}
@@ -88,7 +88,8 @@ final class MemoryHandlers {
         return ApiResponse.of(facts);
     }
 
-    private static <T> ApiResponse number(ApiRequest request, Type<T> type, long offset) throws InterruptedException {
+    private static <T> ApiResponse number(ApiRequest request, NumberType<T> type, long offset)
+            throws InterruptedException {
         Region region = region(request);
         boolean local = request.isLocal();
         Reply.Done<T> read =
@@ -111,7 +112,7 @@ final class MemoryHandlers {
                 Replies.done(request, () -> region.setVolatile(offset, bytes)).receipt(), Map.of());
     }
 
-    private static <T> ApiResponse put(ApiRequest request, Type<T> type, JsonFields fields)
+    private static <T> ApiResponse put(ApiRequest request, NumberType<T> type, JsonFields fields)
             throws InterruptedException {
         Region region = region(request);
         long offset = fields.number("offset");
@@ -126,7 +127,7 @@ final class MemoryHandlers {
         return cas(request, type(fields), fields);
     }
 
-    private static <T> ApiResponse cas(ApiRequest request, Type<T> type, JsonFields fields)
+    private static <T> ApiResponse cas(ApiRequest request, NumberType<T> type, JsonFields fields)
             throws InterruptedException {
         Region region = region(request);
         long offset = fields.number("offset");
@@ -143,7 +144,7 @@ final class MemoryHandlers {
         return add(request, type(fields), fields);
     }
 
-    private static <T> ApiResponse add(ApiRequest request, Type<T> type, JsonFields fields)
+    private static <T> ApiResponse add(ApiRequest request, NumberType<T> type, JsonFields fields)
             throws InterruptedException {
         Region region = region(request);
         long offset = fields.number("offset");
@@ -156,12 +157,12 @@ final class MemoryHandlers {
         return Session.on(request.model(Memory.class)).region(request.variable("region"));
     }
 
-    private static Type<?> type(JsonFields fields) {
-        return type(fields.textIf("type").orElse(Type.LONG.toString()));
+    private static NumberType<?> type(JsonFields fields) {
+        return type(fields.textIf("type").orElse(NumberType.LONG.toString()));
     }
 
-    private static Type<?> type(String name) {
-        Type<?> type = TYPES.get(name);
+    private static NumberType<?> type(String name) {
+        NumberType<?> type = TYPES.get(name);
         if (type == null) {
             throw Problem.bad("wrong-value", "no type '" + name + "': it is to be one of " + TYPES.keySet());
         }
@@ -170,7 +171,7 @@ final class MemoryHandlers {
 
     /** A number, as a JSON number or as a string, since some languages lose digits of large numbers. */
     @SuppressWarnings("unchecked")
-    private static <T> T value(Type<T> type, JsonFields fields, String name) {
+    private static <T> T value(NumberType<T> type, JsonFields fields, String name) {
         String text = String.valueOf(fields.any(name).orElseThrow(() -> fields.wrong(name, "is missing: a number")));
         try {
             return (T) java.util.Objects.requireNonNull(PARSERS.get(type)).apply(text);

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 
 /** The query parameters of a request. Values are bytes, because keys of rows are. */
@@ -26,7 +26,7 @@ final class Query {
             int at = pair.indexOf('=');
             String name = new String(decode(at < 0 ? pair : pair.substring(0, at)), StandardCharsets.UTF_8);
             if (!known.contains(name)) {
-                throw JsonFields.unknown("parameter", name, Nearest.to(name, known));
+                throw JsonFields.unknown("parameter", name, NameSuggestions.to(name, known));
             }
             if (values.put(name, decode(at < 0 ? "" : pair.substring(at + 1))) != null) {
                 throw wrong(name, "comes twice");

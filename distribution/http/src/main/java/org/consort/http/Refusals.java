@@ -42,7 +42,7 @@ final class Refusals {
     /** The group has not answered within the time limit of the request. */
     static Problem late(ApiRequest request) {
         return unknown("no answer in time; the group is " + request.group().state() + ". "
-                + request.group().why());
+                + request.group().stateDetail());
     }
 
     private static int status(Outcome.Reason reason) {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** All operations of the HTTP API. To add another model, add its handlers here, and its operations to {@code docs/openapi.yaml}. */
 final class Routes {
@@ -58,8 +58,9 @@ final class Routes {
             methods.add(route.method());
         }
         if (methods.isEmpty()) {
-            String nearest =
-                    Nearest.to(path, all.stream().map(Route::path).toList()).get(0);
+            String nearest = NameSuggestions.to(
+                            path, all.stream().map(Route::path).toList())
+                    .get(0);
             throw new Problem(Problem.NOT_FOUND, "no-such-path", "nothing at " + path + "; nearest known: " + nearest)
                     .with("nearest", nearest);
         }

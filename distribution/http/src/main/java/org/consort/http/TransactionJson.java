@@ -3,11 +3,11 @@ package org.consort.http;
 import java.util.List;
 import java.util.Optional;
 import org.consort.Receipt;
-import org.consort.database.Grant;
 import org.consort.database.Key;
-import org.consort.database.Range;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 import org.consort.database.Transaction;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** Parses a transaction in JSON. */
 final class TransactionJson {
@@ -20,17 +20,17 @@ final class TransactionJson {
     private TransactionJson() {}
 
     static Transaction transaction(JsonFields fields) {
-        Transaction.Builder transaction = Transaction.of();
+        Transaction.Builder transaction = Transaction.builder();
         fields.objects("steps", FIELDS).forEach(step -> take(step, transaction));
         if (fields.has("lock")) {
-            Grant grant = grant(fields.number("lock"), fields.text("token"));
+            LockHandle grant = grant(fields.number("lock"), fields.text("token"));
             if (fields.flag("unlock")) {
-                transaction.underAndUnlock(grant);
+                transaction.withLockThenUnlock(grant);
             } else {
-                transaction.under(grant);
+                transaction.withLock(grant);
             }
         }
-        return transaction.done();
+        return transaction.build();
     }
 
     private static void take(JsonFields step, Transaction.Builder to) {
@@ -46,7 +46,7 @@ final class TransactionJson {
                         .ifPresentOrElse(
                                 time -> to.put(table, key, step.bytes(), time), () -> to.put(table, key, step.bytes()));
             case "delete" -> to.delete(table, key);
-            case "deletePrefix" -> to.delete(table, Range.prefix(key));
+            case "deletePrefix" -> to.delete(table, KeyRange.prefix(key));
             case "add" ->
                 to.add(table, key, step.number("delta"), step.numberIf("least").orElse(Long.MIN_VALUE));
             case "get" -> to.get(table, key);
@@ -54,7 +54,7 @@ final class TransactionJson {
                 throw step.wrong(
                         "do",
                         "is '" + verb + "'; nearest known: '"
-                                + Nearest.to(verb, VERBS).get(0) + "'");
+                                + NameSuggestions.to(verb, VERBS).get(0) + "'");
         }
     }
 
@@ -66,9 +66,9 @@ final class TransactionJson {
     }
 
     /** A granted lock: its number and its fencing token, {@code EPOCH:INDEX}. */
-    static Grant grant(long lock, String token) {
+    static LockHandle grant(long lock, String token) {
         Optional<Receipt> read = GroupJson.readReceipt(token);
-        return new Grant(
+        return new LockHandle(
                 lock, read.orElseThrow(() -> Query.wrong("token", "is '" + token + "': it is to be EPOCH:INDEX")));
     }
 }

@@ -17,8 +17,8 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.control.AbsentControl;
-import org.consort.control.Head;
 import org.consort.control.History;
+import org.consort.control.HistoryHead;
 import org.consort.testkit.abstraction.StubGroup;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,9 @@ class EventBufferTest {
     private static final MemberId B = new MemberId("b", 1);
 
     static final AbsentControl CONTROL = new AbsentControl(
-            new Outcome.Rejected(Outcome.Reason.BUSY, ""), new History(new Head(3, "ab12"), List.of()), Map.of());
+            new Outcome.Rejected(Outcome.Reason.BUSY, ""),
+            new History(new HistoryHead(3, "ab12"), List.of()),
+            Map.of());
 
     private final EventBuffer events = new EventBuffer(new StubGroup(() -> A, () -> view(1, 1, A), () -> CONTROL));
 

@@ -53,7 +53,8 @@ enum Probe {
                 Map<String, String> told = group.statistics();
                 if (!told.getOrDefault("storage.trouble", "").isEmpty()) {
                     faults.add("the disk of group '" + group.name() + "' fails");
-                } else if (group.state() == Group.State.ACTIVE && !group.why().isEmpty()) {
+                } else if (group.state() == Group.State.ACTIVE
+                        && !group.stateDetail().isEmpty()) {
                     faults.add("group '" + group.name() + "' is ACTIVE with a warning");
                 }
             }

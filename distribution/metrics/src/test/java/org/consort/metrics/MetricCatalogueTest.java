@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -71,7 +71,8 @@ class MetricCatalogueTest {
 
     @Test
     void a_change_of_the_protocol_keeps_the_series_and_counts_its_pause() throws Exception {
-        StackOutcome outcome = single.group.changeStack(Stack.of("ring")).get(60, TimeUnit.SECONDS);
+        StackOutcome outcome =
+                single.group.changeStack(ProtocolStack.of("ring")).get(60, TimeUnit.SECONDS);
         assertTrue(outcome instanceof StackOutcome.Changed, outcome.toString());
         AWAIT.until("the pause is known", () -> 1 == value("consort_stack_pause_seconds_count", GROUP));
         assertEquals(1, value("consort_stack_changes_total", GROUP));

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -49,7 +49,7 @@ class MonitoringFilesTest {
             String family = name.replaceFirst("_(bucket|sum|count)$", "");
             assertTrue(
                     known.contains(name) || known.contains(family),
-                    "no metric " + name + "; nearest: " + Nearest.to(name, known));
+                    "no metric " + name + "; nearest: " + NameSuggestions.to(name, known));
         }
     }
 

@@ -57,7 +57,7 @@ class ProbeTest {
     void probes_have_answers_while_a_groups_thread_is_stuck_and_say_so() {
         CountDownLatch stuck = new CountDownLatch(1);
         CountDownLatch free = new CountDownLatch(1);
-        Control control = single.group.abstraction(Control.class);
+        Control control = single.group.get(Control.class);
         control.register("stick", (InlineHandler) execution -> {
             stuck.countDown();
             try {

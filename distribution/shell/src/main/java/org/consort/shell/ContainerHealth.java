@@ -57,7 +57,7 @@ final class ContainerHealth {
 
     /** A group that works may still have a warning, for example that its disk fails. */
     private static boolean isWell(Group group) {
-        return group.state() == Group.State.ACTIVE && group.why().isEmpty();
+        return group.state() == Group.State.ACTIVE && group.stateDetail().isEmpty();
     }
 
     /** Something has to be corrected, and no group is on its way. */
@@ -98,7 +98,8 @@ final class ContainerHealth {
         return seen.stream()
                 .filter(group -> !isWell(group))
                 .findFirst()
-                .map(group -> group.name() + ": " + group.state() + (group.why().isEmpty() ? "" : ", " + group.why()))
+                .map(group -> group.name() + ": " + group.state()
+                        + (group.stateDetail().isEmpty() ? "" : ", " + group.stateDetail()))
                 .orElse("");
     }
 
@@ -106,7 +107,7 @@ final class ContainerHealth {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("group", group.name());
         facts.put("state", group.state());
-        facts.put("why", group.why());
+        facts.put("why", group.stateDetail());
         facts.put("self", group.self());
         facts.put("lastCopy", "true".equals(group.statistics().get("last.copy")));
         StatusTables.viewOf(group).ifPresent(view -> {

@@ -8,12 +8,12 @@ import org.consort.Group;
 import org.consort.Reply;
 import org.consort.ReplyException;
 import org.consort.database.Database;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
 import org.consort.database.LockInfo;
-import org.consort.database.Range;
-import org.consort.database.Reading;
 import org.consort.database.Row;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -83,7 +83,7 @@ public final class DatabaseCommands {
             case "locks" -> locks(asked);
             default ->
                 throw asked.arguments.wrong("no verb '" + verb + "'; nearest: "
-                        + Nearest.to(verb, VERBS).get(0));
+                        + NameSuggestions.to(verb, VERBS).get(0));
         };
     }
 
@@ -99,12 +99,12 @@ public final class DatabaseCommands {
     private static CompletableFuture<Reply<Long>> put(Asked asked) {
         byte[] value = asked.word(3).getBytes(StandardCharsets.UTF_8);
         return asked.arguments.has("--if")
-                ? asked.database.compareAndPut(asked.word(1), asked.key(), asked.number("--if"), value)
+                ? asked.database.putIfRevision(asked.word(1), asked.key(), asked.number("--if"), value)
                 : asked.database.put(asked.word(1), asked.key(), value);
     }
 
     private static TextTable get(Asked asked) throws InterruptedException {
-        try (Reading reading = asked.reading()) {
+        try (DatabaseSnapshot reading = asked.reading()) {
             Row row = reading.get(asked.word(1), asked.key())
                     .orElseThrow(
                             () -> new CommandFailure("no row '" + asked.key() + "' at revision " + reading.revision()));
@@ -113,8 +113,8 @@ public final class DatabaseCommands {
     }
 
     private static TextTable scan(Asked asked) throws InterruptedException {
-        Range range = asked.words.size() > 2 ? Range.prefix(asked.word(2)) : Range.all();
-        try (Reading reading = asked.reading()) {
+        KeyRange range = asked.words.size() > 2 ? KeyRange.prefix(asked.word(2)) : KeyRange.all();
+        try (DatabaseSnapshot reading = asked.reading()) {
             return rows(reading.scan(asked.word(1), range, Math.max(1, asked.arguments.number("--limit", 100))));
         }
     }
@@ -144,7 +144,7 @@ public final class DatabaseCommands {
         String name = arguments.option("--group", "");
         Group group = name.isEmpty() ? groups.only() : groups.named(name);
         try {
-            return group.abstraction(Database.class);
+            return group.get(Database.class);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure("group '" + group.name() + "' has no database: " + e.getMessage());
         }
@@ -175,8 +175,8 @@ public final class DatabaseCommands {
             return this;
         }
 
-        Reading reading() throws InterruptedException {
-            return arguments.has("--local") ? database.now() : answer(database.latest());
+        DatabaseSnapshot reading() throws InterruptedException {
+            return arguments.has("--local") ? database.snapshot() : answer(database.linearizableSnapshot());
         }
 
         TextTable revision(CompletableFuture<Reply<Long>> reply) throws InterruptedException {

@@ -8,11 +8,11 @@ import org.consort.Group;
 import org.consort.Reply;
 import org.consort.ReplyException;
 import org.consort.equilibrium.AgreementInfo;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Frozen;
-import org.consort.equilibrium.Kind;
-import org.consort.equilibrium.Standing;
-import org.consort.spi.Nearest;
+import org.consort.equilibrium.FrozenValue;
+import org.consort.spi.NameSuggestions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -81,7 +81,7 @@ public final class EquilibriumCommands {
             default ->
                 throw asked.arguments()
                         .wrong("no verb '" + verb + "'; nearest: "
-                                + Nearest.to(verb, VERBS).get(0));
+                                + NameSuggestions.to(verb, VERBS).get(0));
         };
     }
 
@@ -89,16 +89,18 @@ public final class EquilibriumCommands {
         TextTable table = new TextTable(
                 "agreement", "kind", "value", "spread", "contributors", "version", "settled", "frozen", "trouble");
         for (AgreementInfo info : agreements) {
-            Optional<? extends Standing<?>> now = info.standing();
+            Optional<? extends AgreementStatus<?>> now = info.standing();
             table.row(
                     info.name(),
                     info.kind(),
-                    now.<Object>map(Standing::value).orElse("-"),
-                    now.<Object>map(Standing::spread).orElse("-"),
-                    now.<Object>map(Standing::contributors).orElse(0),
+                    now.<Object>map(AgreementStatus::value).orElse("-"),
+                    now.<Object>map(AgreementStatus::spread).orElse("-"),
+                    now.<Object>map(AgreementStatus::contributors).orElse(0),
                     now.map(standing -> Long.toHexString(standing.version())).orElse("-"),
-                    now.flatMap(Standing::settled).<Object>map(String::valueOf).orElse("no"),
-                    info.frozen().<Object>map(Frozen::value).orElse("-"),
+                    now.flatMap(AgreementStatus::settled)
+                            .<Object>map(String::valueOf)
+                            .orElse("no"),
+                    info.frozen().<Object>map(FrozenValue::value).orElse("-"),
                     info.trouble());
         }
         return table;
@@ -108,7 +110,7 @@ public final class EquilibriumCommands {
         return new TextTable("agreement", "index").row(asked.word(1), done.value());
     }
 
-    private static <T> TextTable freeze(EquilibriumRequest asked, Kind<T> kind) throws InterruptedException {
+    private static <T> TextTable freeze(EquilibriumRequest asked, AgreementKind<T> kind) throws InterruptedException {
         Reply.Done<T> frozen = asked.answer(asked.equilibrium().freeze(asked.word(1), kind));
         return new TextTable("agreement", "value", "receipt").row(asked.word(1), frozen.value(), frozen.receipt());
     }
@@ -117,7 +119,7 @@ public final class EquilibriumCommands {
         String name = arguments.option("--group", "");
         Group group = name.isEmpty() ? groups.only() : groups.named(name);
         try {
-            return group.abstraction(Equilibrium.class);
+            return group.get(Equilibrium.class);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure("group '" + group.name() + "' has no equilibrium agreement: " + e.getMessage());
         }

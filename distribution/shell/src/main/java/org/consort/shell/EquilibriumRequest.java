@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Reply;
 import org.consort.equilibrium.AgreementInfo;
+import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
+import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Own;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** A command and the agreements that it is for. */
 record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium equilibrium) {
@@ -34,24 +34,25 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
             throw new CommandFailure("no agreement '" + word(1) + "' here; "
                     + (all.isEmpty()
                             ? "'consort:equilibrium open NAME KIND' opens one"
-                            : "nearest: " + Nearest.to(word(1), all.keySet()).get(0)));
+                            : "nearest: "
+                                    + NameSuggestions.to(word(1), all.keySet()).get(0)));
         }
         return info;
     }
 
     /** The kind of agreement to open. */
-    Kind<?> kind() {
+    AgreementKind<?> kind() {
         String name = word(2);
         if (name.startsWith("own:")) {
-            return new Own(name.substring("own:".length()), epsilon());
+            return new CustomKind(name.substring("own:".length()), epsilon());
         }
         return switch (name) {
-            case "join" -> new Join();
+            case "join" -> new MaxMap();
             case "midpoint" -> new Midpoint(epsilon());
             case "average" -> new Average(epsilon());
             default ->
                 throw arguments.wrong("no kind '" + name + "'; nearest: "
-                        + Nearest.to(name, KINDS).get(0));
+                        + NameSuggestions.to(name, KINDS).get(0));
         };
     }
 
@@ -71,7 +72,7 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
     void propose() {
         AgreementInfo info = agreement();
         String text = word(2);
-        if (info.kind() instanceof Join join) {
+        if (info.kind() instanceof MaxMap join) {
             int at = text.lastIndexOf('=');
             Map<String, Long> mark =
                     at < 0 ? Map.of(text, 1L) : Map.of(text.substring(0, at), whole(text.substring(at + 1)));
@@ -91,8 +92,8 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
 
     /** All kinds but {@code join} agree on numbers. */
     @SuppressWarnings("unchecked")
-    private static Kind<Double> ofNumbers(Kind<?> kind) {
-        return (Kind<Double>) kind;
+    private static AgreementKind<Double> ofNumbers(AgreementKind<?> kind) {
+        return (AgreementKind<Double>) kind;
     }
 
     EquilibriumRequest confirmed() {

@@ -11,7 +11,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.Outcome;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -75,7 +75,7 @@ public final class GroupCommands {
                 StatusTables.history(chosen(words, 1), arguments.number("--last", 20), json, session.getConsole());
             default ->
                 throw arguments.wrong("no verb '" + verb + "'; nearest: "
-                        + Nearest.to(verb, GROUP_VERBS).get(0));
+                        + NameSuggestions.to(verb, GROUP_VERBS).get(0));
         }
     }
 
@@ -98,7 +98,8 @@ public final class GroupCommands {
                     .print(session.getConsole(), arguments.has("--json"));
         } else if (outcome instanceof Outcome.Rejected rejected) {
             throw new CommandFailure("rejected, and surely not ordered: " + rejected.reason() + ". " + rejected.detail()
-                    + ". The group is " + group.state() + (group.why().isEmpty() ? "" : ": " + group.why()));
+                    + ". The group is " + group.state()
+                    + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
         } else if (outcome instanceof Outcome.Unknown unknown) {
             throw new CommandFailure("unknown, it may or may not be ordered: " + unknown.detail());
         }
@@ -121,7 +122,7 @@ public final class GroupCommands {
         }
         if (!verb.equals("show")) {
             throw arguments.wrong("no verb '" + verb + "'; nearest: "
-                    + Nearest.to(verb, List.of("show", "set", "list")).get(0));
+                    + NameSuggestions.to(verb, List.of("show", "set", "list")).get(0));
         }
         Group group = chosen(arguments.words(2), 1);
         StatusTables.stack(group, problems.settingsOf(group.name()))
@@ -171,7 +172,7 @@ public final class GroupCommands {
             return group.submit(ByteBuffer.wrap(text), level).get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             return new Outcome.Unknown("no answer within " + seconds + " s; the group is " + group.state() + ". "
-                    + group.why() + ". It may still be ordered: submit it again only if twice does no harm");
+                    + group.stateDetail() + ". It may still be ordered: submit it again only if twice does no harm");
         } catch (ExecutionException e) {
             throw new IllegalStateException("a submission never fails: " + e.getCause(), e);
         }

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.Group;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** The current groups of this container. */
 final class GroupTracker {
@@ -50,7 +50,7 @@ final class GroupTracker {
     }
 
     private String offer(String name) {
-        return groups.isEmpty() ? none() : "nearest: " + String.join(", ", Nearest.to(name, names()));
+        return groups.isEmpty() ? none() : "nearest: " + String.join(", ", NameSuggestions.to(name, names()));
     }
 
     private static String none() {

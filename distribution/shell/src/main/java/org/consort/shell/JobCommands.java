@@ -12,10 +12,10 @@ import java.util.function.Predicate;
 import org.apache.felix.service.command.CommandSession;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.Job.Attempt;
+import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Output;
 import org.consort.scheduler.Scheduler;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -70,7 +70,7 @@ public final class JobCommands {
                 case "cancel" -> asked.print(List.of(asked.answer(asked.scheduler.cancel(asked.id()))));
                 default ->
                     throw arguments.wrong("no verb '" + verb + "'; nearest: "
-                            + Nearest.to(verb, VERBS).get(0));
+                            + NameSuggestions.to(verb, VERBS).get(0));
             }
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
@@ -125,7 +125,7 @@ public final class JobCommands {
         }
 
         void output() throws InterruptedException {
-            Output output = answer(scheduler.output(id()))
+            JobOutput output = answer(scheduler.output(id()))
                     .orElseThrow(() -> new CommandFailure("nothing is known of what '" + id()
                             + "' has written: it has not " + "finished and runs elsewhere, or is forgotten"));
             session.getConsole().print(output.text());

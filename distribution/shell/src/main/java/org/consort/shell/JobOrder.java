@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Limits;
-import org.consort.scheduler.Target;
+import org.consort.scheduler.JobTarget;
 
 /** Builds a job from the arguments of {@code job submit}. */
 record JobOrder(Arguments arguments) {
@@ -31,18 +31,18 @@ record JobOrder(Arguments arguments) {
                 arguments.all("--in").stream().findFirst(),
                 pairs("--env"),
                 limits(),
-                new Target(arguments.all("--member").stream().findFirst(), pairs("--having")),
+                new JobTarget(arguments.all("--member").stream().findFirst(), pairs("--having")),
                 arguments.all("--after"),
                 arguments.number("--attempts", 1));
     }
 
-    private Limits limits() {
-        int keptKib = arguments.number("--keep", Limits.OUTPUT_BYTES >> 10);
-        return new Limits(
+    private JobLimits limits() {
+        int keptKib = arguments.number("--keep", JobLimits.OUTPUT_BYTES >> 10);
+        return new JobLimits(
                 seconds("--time"),
                 seconds("--cpu"),
                 (long) arguments.number("--memory", 0) << 20,
-                Math.min(keptKib, Limits.OUTPUT_MOST) << 10);
+                Math.min(keptKib, JobLimits.OUTPUT_MOST) << 10);
     }
 
     private Optional<Duration> seconds(String option) {

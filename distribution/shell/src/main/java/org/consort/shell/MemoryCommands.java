@@ -6,9 +6,9 @@ import org.consort.Group;
 import org.consort.Reply;
 import org.consort.ReplyException;
 import org.consort.memory.Memory;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
-import org.consort.memory.Type;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -73,7 +73,7 @@ public final class MemoryCommands {
             default ->
                 throw asked.arguments()
                         .wrong("no verb '" + verb + "'; nearest: "
-                                + Nearest.to(verb, VERBS).get(0));
+                                + NameSuggestions.to(verb, VERBS).get(0));
         };
     }
 
@@ -89,7 +89,7 @@ public final class MemoryCommands {
         return new TextTable("region", "index").row(asked.word(1), done.value());
     }
 
-    private static <T> TextTable read(MemoryRequest asked, Type<T> type) throws InterruptedException {
+    private static <T> TextTable read(MemoryRequest asked, NumberType<T> type) throws InterruptedException {
         Reply.Done<T> value = asked.answer(
                 asked.arguments().has("--local")
                         ? asked.region().getAcquire(type, asked.offset())
@@ -118,7 +118,7 @@ public final class MemoryCommands {
         return table;
     }
 
-    private static <T> TextTable write(MemoryRequest asked, Type<T> type) throws InterruptedException {
+    private static <T> TextTable write(MemoryRequest asked, NumberType<T> type) throws InterruptedException {
         T value = asked.number(type, asked.word(3));
         if (!asked.arguments().has("--if")) {
             return new TextTable("index")
@@ -133,7 +133,7 @@ public final class MemoryCommands {
         return new TextTable("index").row(before.receipt().index());
     }
 
-    private static <T> TextTable add(MemoryRequest asked, Type<T> type) throws InterruptedException {
+    private static <T> TextTable add(MemoryRequest asked, NumberType<T> type) throws InterruptedException {
         Region region = asked.region();
         T delta = asked.number(type, asked.word(3));
         Reply.Done<T> before = asked.answer(region.getAndAdd(type, asked.offset(), delta));
@@ -145,7 +145,7 @@ public final class MemoryCommands {
         String name = arguments.option("--group", "");
         Group group = name.isEmpty() ? groups.only() : groups.named(name);
         try {
-            return group.abstraction(Memory.class);
+            return group.get(Memory.class);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure("group '" + group.name() + "' has no shared memory: " + e.getMessage());
         }

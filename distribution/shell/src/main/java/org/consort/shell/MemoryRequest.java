@@ -7,21 +7,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consort.Reply;
 import org.consort.memory.Memory;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** A command and the shared memory that it is for. */
 record MemoryRequest(Arguments arguments, List<String> words, Memory memory) {
 
-    private static final Map<Type<?>, Function<String, ?>> PARSERS = Map.of(
-            Type.BYTE, Byte::decode,
-            Type.SHORT, Short::decode,
-            Type.INT, Integer::decode,
-            Type.LONG, Long::decode,
-            Type.FLOAT, Float::valueOf,
-            Type.DOUBLE, Double::valueOf);
+    private static final Map<NumberType<?>, Function<String, ?>> PARSERS = Map.of(
+            NumberType.BYTE, Byte::decode,
+            NumberType.SHORT, Short::decode,
+            NumberType.INT, Integer::decode,
+            NumberType.LONG, Long::decode,
+            NumberType.FLOAT, Float::valueOf,
+            NumberType.DOUBLE, Double::valueOf);
 
     String word(int at) {
         if (words.size() <= at) {
@@ -32,7 +32,7 @@ record MemoryRequest(Arguments arguments, List<String> words, Memory memory) {
 
     /** Parses an argument that is a number of bytes. */
     long bytes(int at) {
-        return number(Type.LONG, word(at));
+        return number(NumberType.LONG, word(at));
     }
 
     long offset() {
@@ -43,21 +43,21 @@ record MemoryRequest(Arguments arguments, List<String> words, Memory memory) {
         return Session.on(memory).region(word(1));
     }
 
-    Type<?> type() {
-        Map<String, Type<?>> all = new TreeMap<>();
-        Type.all().forEach(type -> all.put(type.toString(), type));
-        String name = arguments.option("--type", Type.LONG.toString());
-        Type<?> type = all.get(name);
+    NumberType<?> type() {
+        Map<String, NumberType<?>> all = new TreeMap<>();
+        NumberType.all().forEach(type -> all.put(type.toString(), type));
+        String name = arguments.option("--type", NumberType.LONG.toString());
+        NumberType<?> type = all.get(name);
         if (type == null) {
             throw arguments.wrong("no type '" + name + "'; nearest: "
-                    + Nearest.to(name, all.keySet()).get(0));
+                    + NameSuggestions.to(name, all.keySet()).get(0));
         }
         return type;
     }
 
     /** Parses a number of this type. */
     @SuppressWarnings("unchecked")
-    <T> T number(Type<T> type, String text) {
+    <T> T number(NumberType<T> type, String text) {
         try {
             return (T) java.util.Objects.requireNonNull(PARSERS.get(type)).apply(text);
         } catch (NumberFormatException e) {

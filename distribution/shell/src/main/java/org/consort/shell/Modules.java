@@ -60,7 +60,7 @@ final class Modules {
         Map<String, String> seams = new LinkedHashMap<>();
         seams.put("org.consort.spi.protocol.ProtocolFactory", "consort.protocol");
         seams.put("org.consort.spi.transport.Transport", "consort.transport");
-        seams.put("org.consort.spi.abstraction.AbstractionFactory", "consort.abstraction");
+        seams.put("org.consort.spi.model.ModelFactory", "consort.abstraction");
         return seams;
     }
 }

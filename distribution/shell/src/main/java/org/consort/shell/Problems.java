@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consort.Group;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.scheduler.Scheduler;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
@@ -116,7 +116,7 @@ public final class Problems {
         unheard(known)
                 .forEach(pid -> found.add(new Problem(
                         "configuration '" + pid + "' is for nobody; nearest known: "
-                                + String.join(", ", Nearest.to(pid, known)),
+                                + String.join(", ", NameSuggestions.to(pid, known)),
                         true)));
         found.addAll(invalidFiles());
         found.addAll(groupsNotOpen());
@@ -206,7 +206,7 @@ public final class Problems {
         for (Configuration each : configurations("(service.factoryPid=" + GROUP_PID + ")")) {
             Dictionary<String, Object> properties = each.getProperties();
             Object file = properties.get(FILE);
-            Optional<Stack> stack = service(
+            Optional<ProtocolStack> stack = service(
                             Group.class, String.valueOf(properties.get("name")).trim())
                     .map(Group::stack);
             if (file != null && stack.isPresent() && !isWritable(Path.of(URI.create(String.valueOf(file))))) {
@@ -216,7 +216,7 @@ public final class Problems {
                 String protocol = configured.getOrDefault("protocol", "ring");
                 String transport = configured.getOrDefault("transport", "tcp");
                 String security = configured.getOrDefault("security", "none");
-                Stack now = stack.get();
+                ProtocolStack now = stack.get();
                 if (!now.protocol().equals(protocol)
                         || !now.transport().equals(transport)
                         || !now.security().equals(security)) {

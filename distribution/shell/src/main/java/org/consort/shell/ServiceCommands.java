@@ -5,7 +5,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.consort.Group;
 import org.consort.service.ServiceInfo;
 import org.consort.service.Services;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -47,7 +47,7 @@ public final class ServiceCommands {
         String verb = words.isEmpty() ? "list" : words.get(0);
         if (!VERBS.contains(verb)) {
             throw arguments.wrong("no verb '" + verb + "'; nearest: "
-                    + Nearest.to(verb, VERBS).get(0));
+                    + NameSuggestions.to(verb, VERBS).get(0));
         }
         TextTable table = new TextTable("service", "replication", "carriers", "calls", "dissents", "why");
         services(arguments)
@@ -72,7 +72,7 @@ public final class ServiceCommands {
         String name = arguments.option("--group", "");
         Group group = name.isEmpty() ? groups.only() : groups.named(name);
         try {
-            return group.abstraction(Services.class);
+            return group.get(Services.class);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure("group '" + group.name() + "' has no replicated services: " + e.getMessage());
         }

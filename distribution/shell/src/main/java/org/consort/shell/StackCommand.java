@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.Force;
 import org.consort.Group;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 
 /** The command {@code stack set}: parses its arguments and reports the outcome of the change. */
@@ -53,7 +53,7 @@ final class StackCommand {
             }
             settings.put(word.substring(0, equals), word.substring(equals + 1));
         }
-        Stack stack = new Stack(
+        ProtocolStack stack = new ProtocolStack(
                 words.get(at), arguments.option("--transport", ""), arguments.option("--security", ""), settings);
         if (!arguments.has("--force") && arguments.has("--insist")) {
             throw arguments.wrong("--insist goes with --force");
@@ -62,7 +62,7 @@ final class StackCommand {
             throw CommandFailure.unless(
                     "--yes",
                     EXPLAINED + System.lineSeparator() + "group " + group.name() + " is " + group.state()
-                            + (group.why().isEmpty() ? "" : ": " + group.why()));
+                            + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
         }
         StackOutcome outcome = change(group, stack, arguments.number("--wait", 30));
         if (outcome instanceof StackOutcome.Forced forced) {
@@ -78,7 +78,7 @@ final class StackCommand {
         throw new CommandFailure("unknown, it may or may not come about: " + ((StackOutcome.Unknown) outcome).why());
     }
 
-    private static TextTable told(Group group, Stack stack, StackOutcome.Forced forced) {
+    private static TextTable told(Group group, ProtocolStack stack, StackOutcome.Forced forced) {
         String missing = String.join(",", forced.missing());
         String lost = missing.isEmpty()
                 ? "nothing: all were reached"
@@ -95,19 +95,19 @@ final class StackCommand {
                         lost);
     }
 
-    private CompletableFuture<StackOutcome> ask(Group group, Stack stack) {
+    private CompletableFuture<StackOutcome> ask(Group group, ProtocolStack stack) {
         if (!arguments.has("--force")) {
             return group.changeStack(stack);
         }
         return group.changeStack(stack, arguments.has("--insist") ? Force.EVEN_IF_ORDERING : Force.IF_WEDGED);
     }
 
-    private StackOutcome change(Group group, Stack stack, int seconds) throws InterruptedException {
+    private StackOutcome change(Group group, ProtocolStack stack, int seconds) throws InterruptedException {
         try {
             return ask(group, stack).get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             return new StackOutcome.Unknown("no outcome within " + seconds + " s; the group is " + group.state() + ". "
-                    + group.why() + ". 'stack show' tells what it runs on");
+                    + group.stateDetail() + ". 'stack show' tells what it runs on");
         } catch (ExecutionException e) {
             throw new IllegalStateException("a change of the stack never fails: " + e.getCause(), e);
         }

@@ -30,7 +30,7 @@ final class StatusTables {
                     view.map(v -> (Object) v.size()).orElse(0),
                     group.epoch(),
                     group.self(),
-                    group.why());
+                    group.stateDetail());
         }
         return table;
     }
@@ -39,9 +39,9 @@ final class StatusTables {
     static void printList(List<Group> groups, PrintStream out, boolean json) {
         list(groups, json).print(out, json);
         if (!json) {
-            groups.stream().filter(group -> !group.why().isEmpty()).forEach(group -> {
+            groups.stream().filter(group -> !group.stateDetail().isEmpty()).forEach(group -> {
                 out.println(group.name() + " is " + group.state() + ":");
-                List.of(group.why().split("; ")).forEach(part -> out.println("  " + part));
+                List.of(group.stateDetail().split("; ")).forEach(part -> out.println("  " + part));
             });
         }
     }
@@ -111,12 +111,12 @@ final class StatusTables {
     private static View installed(Group group) {
         return viewOf(group)
                 .orElseThrow(() -> new CommandFailure(
-                        "group '" + group.name() + "' has no view yet: " + group.state() + ". " + group.why()));
+                        "group '" + group.name() + "' has no view yet: " + group.state() + ". " + group.stateDetail()));
     }
 
     private static Control control(Group group) {
         try {
-            return group.abstraction(Control.class);
+            return group.get(Control.class);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure("group '" + group.name() + "' keeps no history: " + e.getMessage());
         }

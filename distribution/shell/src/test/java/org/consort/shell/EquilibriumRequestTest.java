@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
 import org.consort.Reply;
 import org.consort.equilibrium.AbsentEquilibrium;
+import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.Average;
+import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Own;
-import org.consort.equilibrium.Refusal;
 import org.junit.jupiter.api.Test;
 
 class EquilibriumRequestTest {
@@ -30,7 +30,9 @@ class EquilibriumRequestTest {
                 new Midpoint(0.5),
                 asked("open", "x", "midpoint", "--epsilon", "0.5").kind());
         assertEquals(new Average(0.001), asked("open", "x", "average").kind());
-        assertEquals(new Own("thirds", 0.001), asked("open", "x", "own:thirds").kind());
+        assertEquals(
+                new CustomKind("thirds", 0.001),
+                asked("open", "x", "own:thirds").kind());
         assertEquals(LOAD, asked("view", "load").agreement());
     }
 
@@ -56,7 +58,7 @@ class EquilibriumRequestTest {
                 "nothing has changed: NOT_SETTLED",
                 () -> asked("list")
                         .answer(CompletableFuture.completedFuture(
-                                new Reply.Refused<>(Refusal.NOT_SETTLED, "still moving"))));
+                                new Reply.Refused<>(AgreementError.NOT_SETTLED, "still moving"))));
         says("no answer in time", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
     }
 

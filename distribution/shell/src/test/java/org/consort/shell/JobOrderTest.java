@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Limits;
-import org.consort.scheduler.Target;
+import org.consort.scheduler.JobTarget;
 import org.junit.jupiter.api.Test;
 
 class JobOrderTest {
@@ -21,7 +21,7 @@ class JobOrderTest {
 
         assertEquals(List.of("ls", "--all", "-h"), spec.command());
         assertEquals("x", spec.id());
-        assertEquals(spec(new Object[] {"true"}).limits(), Limits.NONE);
+        assertEquals(spec(new Object[] {"true"}).limits(), JobLimits.NONE);
     }
 
     @Test
@@ -55,8 +55,9 @@ class JobOrderTest {
         assertEquals(List.of("/bin/sh", "-c", "echo $A"), spec.command());
         assertEquals(Map.of("A", "1=2", "B", ""), spec.environment());
         assertEquals(Optional.of("/tmp"), spec.directory());
-        assertEquals(Limits.NONE.time(Duration.ofSeconds(90)).memory(64 << 20).output(1 << 10), spec.limits());
-        assertEquals(new Target(Optional.of("b"), Map.of("role", "worker")), spec.target());
+        assertEquals(
+                JobLimits.NONE.time(Duration.ofSeconds(90)).memory(64 << 20).output(1 << 10), spec.limits());
+        assertEquals(new JobTarget(Optional.of("b"), Map.of("role", "worker")), spec.target());
         assertEquals(List.of("x", "y"), spec.after());
         assertEquals(3, spec.attempts());
     }

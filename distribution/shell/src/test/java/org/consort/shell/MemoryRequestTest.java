@@ -10,8 +10,8 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.memory.AbsentMemory;
-import org.consort.memory.Refusal;
-import org.consort.memory.Type;
+import org.consort.memory.MemoryError;
+import org.consort.memory.NumberType;
 import org.junit.jupiter.api.Test;
 
 class MemoryRequestTest {
@@ -23,9 +23,9 @@ class MemoryRequestTest {
     void numbers_are_read_as_people_write_them() {
         MemoryRequest asked = asked("write", "r", "0x10", "7");
         assertEquals(16, asked.offset());
-        assertEquals((byte) -1, asked.number(Type.BYTE, "-1"));
-        assertEquals(1.5, asked.number(Type.DOUBLE, "1.5"));
-        says("'300' is no byte", () -> asked.number(Type.BYTE, "300"));
+        assertEquals((byte) -1, asked.number(NumberType.BYTE, "-1"));
+        assertEquals(1.5, asked.number(NumberType.DOUBLE, "1.5"));
+        says("'300' is no byte", () -> asked.number(NumberType.BYTE, "300"));
     }
 
     @Test
@@ -42,7 +42,7 @@ class MemoryRequestTest {
         says(
                 "nothing has changed: QUOTA",
                 () -> asked("list")
-                        .answer(CompletableFuture.completedFuture(new Reply.Refused<>(Refusal.QUOTA, "full"))));
+                        .answer(CompletableFuture.completedFuture(new Reply.Refused<>(MemoryError.QUOTA, "full"))));
         says("no answer in time", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
     }
 

@@ -82,8 +82,9 @@ public final class GroupsPage extends AbstractServlet {
     private String row(Group group) {
         String name = Encode.forHtml(group.name());
         // An active group has something to report, too, for example another group of the same name.
-        String state = group.state() + (group.why().isEmpty() ? "" : ": " + group.why());
-        boolean isHealthy = group.state() == Group.State.ACTIVE && group.why().isEmpty();
+        String state = group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail());
+        boolean isHealthy =
+                group.state() == Group.State.ACTIVE && group.stateDetail().isEmpty();
         String configure = pid(group)
                 .map(pid -> "<a href=\"configMgr/" + Encode.forHtmlAttribute(Encode.forUriComponent(pid))
                         + "\">Configure</a>")

@@ -62,7 +62,7 @@ final class Dependencies {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency("org.consort.Node", "org.consort.spi.NodeFactory")
-                .ignoreDependency("org.consort.Node", "org.consort.spi.abstraction.AbstractionFactory")
+                .ignoreDependency("org.consort.Node", "org.consort.spi.model.ModelFactory")
                 .allowEmptyShould(false)
                 .evaluate(classes);
         return result.getFailureReport().getDetails();

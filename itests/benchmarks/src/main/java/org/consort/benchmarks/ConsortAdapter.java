@@ -17,12 +17,12 @@ import org.consort.Outcome;
 import org.consort.View;
 import org.consort.database.Database;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 
 /** Consort over TCP, level atomic. Deliveries are taken where the log is applied, on the group's thread. */
 final class ConsortAdapter implements ProductAdapter {
@@ -68,7 +68,7 @@ final class ConsortAdapter implements ProductAdapter {
 
     @Override
     public Optional<ReplicatedMap> map() throws ExecutionException, InterruptedException {
-        return Optional.of(new DatabaseMap(group.abstraction(Database.class)));
+        return Optional.of(new DatabaseMap(group.get(Database.class)));
     }
 
     @Override
@@ -82,10 +82,10 @@ final class ConsortAdapter implements ProductAdapter {
     }
 
     /** A model without state, which only looks at what is applied. */
-    private static final class Tap implements AbstractionFactory, Model {
+    private static final class Tap implements ModelFactory, Model {
 
         private final Sink sink;
-        private final AtomicReference<Optional<Context>> context = new AtomicReference<>(Optional.empty());
+        private final AtomicReference<Optional<StateMachineContext>> context = new AtomicReference<>(Optional.empty());
 
         Tap(Sink sink) {
             this.sink = sink;
@@ -112,17 +112,17 @@ final class ConsortAdapter implements ProductAdapter {
         }
 
         @Override
-        public Abstraction machine(Context ofIncarnation) {
+        public StateMachine machine(StateMachineContext ofIncarnation) {
             context.set(Optional.of(ofIncarnation));
             return new Machine(this);
         }
 
-        Context context() {
+        StateMachineContext context() {
             return requireNonNull(context.get()).orElseThrow();
         }
     }
 
-    private static final class Machine implements Abstraction {
+    private static final class Machine implements StateMachine {
 
         private final Tap tap;
         private byte[] buffer = new byte[1 << 17];

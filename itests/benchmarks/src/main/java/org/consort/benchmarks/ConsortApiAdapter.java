@@ -13,7 +13,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Node;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 
 /**
@@ -56,7 +56,7 @@ final class ConsortApiAdapter implements ProductAdapter {
 
     @Override
     public void changeProtocol(String protocol) throws ExecutionException, InterruptedException {
-        StackOutcome outcome = group.changeStack(Stack.of(protocol)).get();
+        StackOutcome outcome = group.changeStack(ProtocolStack.of(protocol)).get();
         if (!(outcome instanceof StackOutcome.Changed)) {
             throw new IllegalStateException(outcome.toString());
         }

@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.consort.Reply;
 import org.consort.database.Database;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
-import org.consort.database.Reading;
-import org.consort.database.Refusal;
 
 /** A table of Consort's database, as an application uses it. */
 final class DatabaseMap implements ReplicatedMap {
@@ -26,7 +26,7 @@ final class DatabaseMap implements ReplicatedMap {
     DatabaseMap(Database database) throws ExecutionException, InterruptedException {
         this.database = database;
         Reply<Long> made = database.create(TABLE).get();
-        if (!made.refusal().equals(Optional.of(Refusal.TABLE_EXISTS))) {
+        if (!made.refusal().equals(Optional.of(DatabaseError.TABLE_EXISTS))) {
             made.orThrow();
         }
     }
@@ -38,12 +38,12 @@ final class DatabaseMap implements ReplicatedMap {
 
     @Override
     public Request replace(int key, long version, byte[] value) {
-        return written(database.compareAndPut(TABLE, Key.of(key), version, value));
+        return written(database.putIfRevision(TABLE, Key.of(key), version, value));
     }
 
     @Override
     public Request lockAndUnlock(int key) {
-        CompletableFuture<Reply<Grant>> locked = database.lock(LockRequest.exclusive(TABLE, Key.of(key)));
+        CompletableFuture<Reply<LockHandle>> locked = database.lock(LockRequest.exclusive(TABLE, Key.of(key)));
         return () -> database.unlock(locked.get().orThrow()).get().orThrow();
     }
 
@@ -56,8 +56,8 @@ final class DatabaseMap implements ReplicatedMap {
     @Override
     public SortedMap<Integer, Row> rows() {
         SortedMap<Integer, Row> rows = new TreeMap<>();
-        try (Reading now = database.now()) {
-            now.scan(TABLE, Range.all(), Integer.MAX_VALUE).forEach(row -> {
+        try (DatabaseSnapshot now = database.snapshot()) {
+            now.scan(TABLE, KeyRange.all(), Integer.MAX_VALUE).forEach(row -> {
                 byte[] value = new byte[row.value().remaining()];
                 row.value().get(value);
                 long number = ByteBuffer.wrap(row.key().bytes()).getLong() ^ Long.MIN_VALUE;

@@ -13,9 +13,9 @@ import org.consort.database.Key;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.memory.Memory;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
 
 /** A state of so many mebibytes that a group replicates. */
 interface LargeState {
@@ -25,8 +25,8 @@ interface LargeState {
     /** The state of this kind at one member: {@code region} or {@code table}. */
     static LargeState of(String kind, Group group, int mebibytes) {
         return switch (kind) {
-            case "region" -> new OfMemory(group.abstraction(Memory.class), mebibytes);
-            case "table" -> new OfDatabase(group.abstraction(Database.class), mebibytes);
+            case "region" -> new OfMemory(group.get(Memory.class), mebibytes);
+            case "table" -> new OfDatabase(group.get(Database.class), mebibytes);
             default -> throw new IllegalArgumentException("'" + kind + "' is no state: region or table is needed");
         };
     }
@@ -60,7 +60,11 @@ interface LargeState {
         @Override
         public void touch(long number) {
             long at = number * CHUNK % ((long) mebibytes * MEBIBYTE);
-            Session.on(memory).region(NAME).getAndAdd(Type.LONG, at, 1L).join().orThrow();
+            Session.on(memory)
+                    .region(NAME)
+                    .getAndAdd(NumberType.LONG, at, 1L)
+                    .join()
+                    .orThrow();
         }
 
         @Override
@@ -85,11 +89,11 @@ interface LargeState {
                     .orThrow();
             List<CompletableFuture<? extends Reply<?>>> underWay = new ArrayList<>();
             for (long piece = 0; piece < mebibytes; piece++) {
-                Transaction.Builder rows = Transaction.of();
+                Transaction.Builder rows = Transaction.builder();
                 for (long row = 0; row < ROWS; row++) {
                     rows.put(NAME, Key.of(piece * ROWS + row), new byte[ROW]);
                 }
-                underWay.add(database.submit(rows.done()));
+                underWay.add(database.submit(rows.build()));
                 if (underWay.size() == UNDER_WAY) {
                     underWay.remove(0).join().orThrow();
                 }
@@ -107,7 +111,7 @@ interface LargeState {
 
         @Override
         public long size() {
-            database.latest().join().orThrow().close();
+            database.linearizableSnapshot().join().orThrow().close();
             return requireNonNull(database.tables().get(NAME)).rows() / ROWS;
         }
     }

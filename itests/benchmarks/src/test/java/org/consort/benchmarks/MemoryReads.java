@@ -44,7 +44,7 @@ public class MemoryReads {
         Group group = node.join(GroupSettings.named("jmh"));
         group.joined().get();
         Await.until(Duration.ofSeconds(30), "a group", () -> group.view().size() == 1);
-        Memory memory = group.abstraction(Memory.class);
+        Memory memory = group.get(Memory.class);
         memory.create("r", BYTES).join().orThrow();
         region = written(memory);
         dirty = Session.on(memory).region("r");

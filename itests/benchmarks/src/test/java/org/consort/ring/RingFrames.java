@@ -11,8 +11,8 @@ import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Sink;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -80,7 +80,7 @@ public class RingFrames {
     }
 
     /** Counts. */
-    private static final class Delivered implements Sink {
+    private static final class Delivered implements ProtocolContext {
 
         private long last;
 

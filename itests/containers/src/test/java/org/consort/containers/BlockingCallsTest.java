@@ -128,20 +128,20 @@ class BlockingCallsTest {
 
         assertInstanceOf(IllegalStateException.class, thrown.get(60, TimeUnit.SECONDS));
         assertEquals(true, closed.get(3, TimeUnit.SECONDS));
-        Await.until("it has left", () -> group.state() == Group.State.LEFT, group::why);
+        Await.until("it has left", () -> group.state() == Group.State.LEFT, group::stateDetail);
     }
 
     @Test
     void who_waits_for_an_object_is_told_when_the_node_has_left() throws Exception {
         int port = TestHome.freePort();
         Group group = join("a", port, port);
-        Services services = group.abstraction(Services.class);
+        Services services = group.get(Services.class);
         nodes.get(0).close();
 
         services.replicate(Text.class, "late", text -> text).stateless().active();
 
         ExecutionException late = assertThrows(
-                ExecutionException.class, () -> services.live("late").get(20, TimeUnit.SECONDS));
+                ExecutionException.class, () -> services.ready("late").get(20, TimeUnit.SECONDS));
         assertInstanceOf(NotExecutedException.class, late.getCause());
     }
 
@@ -172,7 +172,7 @@ class BlockingCallsTest {
     @Test
     void a_service_may_notify_its_caller_without_waiting() throws Exception {
         int port = TestHome.freePort();
-        Services services = join("a", port, port).abstraction(Services.class);
+        Services services = join("a", port, port).get(Services.class);
         Countdown outer = services.proxy(Countdown.class, "outer");
         Text inner = services.proxy(Text.class, "inner");
         CompletableFuture<CompletableFuture<Integer>> notification = new CompletableFuture<>();
@@ -192,7 +192,7 @@ class BlockingCallsTest {
     @Test
     void a_service_that_calls_itself_is_refused_and_still_answers_others() throws Exception {
         int port = TestHome.freePort();
-        Services services = join("a", port, port).abstraction(Services.class);
+        Services services = join("a", port, port).get(Services.class);
         Countdown proxy = services.proxy(Countdown.class, "countdown");
         services.replicate(
                         Countdown.class,
@@ -200,7 +200,7 @@ class BlockingCallsTest {
                         n -> n == 0 ? CompletableFuture.completedFuture(0) : proxy.from(n - 1))
                 .stateless()
                 .hotStandby();
-        services.live("countdown").get(60, TimeUnit.SECONDS);
+        services.ready("countdown").get(60, TimeUnit.SECONDS);
 
         ExecutionException refused =
                 assertThrows(ExecutionException.class, () -> proxy.from(1).get(20, TimeUnit.SECONDS));
@@ -217,7 +217,7 @@ class BlockingCallsTest {
     @Test
     void more_services_than_there_are_workers_call_another_one() throws Exception {
         int port = TestHome.freePort();
-        Services services = join("a", port, port).abstraction(Services.class);
+        Services services = join("a", port, port).get(Services.class);
         services.replicate(Text.class, "journal", text -> "noted " + text)
                 .stateless()
                 .hotStandby();
@@ -230,7 +230,7 @@ class BlockingCallsTest {
                             text -> services.proxy(Text.class, "journal").of(text))
                     .stateless()
                     .hotStandby();
-            services.live(name).get(60, TimeUnit.SECONDS);
+            services.ready(name).get(60, TimeUnit.SECONDS);
         }
         for (int i = 0; i < 10; i++) {
             Text shop = services.proxy(Text.class, "shop" + i);
@@ -244,7 +244,7 @@ class BlockingCallsTest {
     @Test
     void all_calls_of_a_busy_node_are_answered_when_it_closes() throws Exception {
         Group group = two().get(1);
-        Database database = group.abstraction(Database.class);
+        Database database = group.get(Database.class);
         database.create("t").get(60, TimeUnit.SECONDS).orThrow();
         Key key = Key.of("x");
         List<Supplier<Future<?>>> calls = List.of(
@@ -264,7 +264,7 @@ class BlockingCallsTest {
             threads.add(thread);
             thread.start();
         }
-        Await.until("load", () -> answers.size() > 20_000, group::why);
+        Await.until("load", () -> answers.size() > 20_000, group::stateDetail);
 
         nodes.get(1).close();
 

@@ -18,8 +18,8 @@ import org.consort.control.Control;
 import org.consort.database.Database;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.memory.Memory;
+import org.consort.memory.NumberType;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
 import org.consort.service.Replicated;
 import org.consort.service.Services;
 import org.junit.jupiter.api.Test;
@@ -32,10 +32,7 @@ class CallbackFuturesTest {
         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "0"))) {
             Group group = node.join(GroupSettings.named("callbacks"));
             group.joined().get(60, TimeUnit.SECONDS);
-            group.abstraction(Memory.class)
-                    .create("r", 8)
-                    .get(60, TimeUnit.SECONDS)
-                    .orThrow();
+            group.get(Memory.class).create("r", 8).get(60, TimeUnit.SECONDS).orThrow();
             CompletableFuture<Group> called = new CompletableFuture<>();
             CompletableFuture<Void> checked = called.thenAccept(CallbackFuturesTest::waitForAll);
             group.listen(new GroupListener() {
@@ -52,23 +49,23 @@ class CallbackFuturesTest {
     }
 
     private static void waitForAll(Group group) {
-        Session session = Session.on(group.abstraction(Memory.class));
-        Services services = group.abstraction(Services.class);
+        Session session = Session.on(group.get(Memory.class));
+        Services services = group.get(Services.class);
         CompletableFuture<Boolean> saved = new CompletableFuture<>();
         services.replicate(Runnable.class, "s", new SlowToSave(saved)).active();
         List<CompletableFuture<?>> futures = List.of(
                 group.readPoint(),
-                session.barrier("clean", 1),
-                session.region("r").getVolatile(Type.LONG, 0),
-                session.region("r").setRelease(Type.LONG, 0, 1L),
+                session.awaitBarrier("clean", 1),
+                session.region("r").getVolatile(NumberType.LONG, 0),
+                session.region("r").setRelease(NumberType.LONG, 0, 1L),
                 session.acquire(),
                 session.latest(),
-                session.barrier("written", 1),
-                services.live("s"),
+                session.awaitBarrier("written", 1),
+                services.ready("s"),
                 services.remove("other"),
-                group.abstraction(Database.class).transact(reads -> 1),
-                group.abstraction(Control.class).compareHeads(),
-                group.abstraction(Equilibrium.class).drop("none"),
+                group.get(Database.class).transact(reads -> 1),
+                group.get(Control.class).compareHeads(),
+                group.get(Equilibrium.class).drop("none"),
                 group.changeStack(group.stack()));
         saved.complete(true);
         for (CompletableFuture<?> future : futures) {

@@ -52,7 +52,7 @@ class JavadocExampleTest {
         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", String.valueOf(port)))) {
             Group group = node.join(GroupSettings.named("g").seeds("127.0.0.1:" + port));
             group.joined().join();
-            Services services = group.abstraction(Services.class);
+            Services services = group.get(Services.class);
             services.replicate(Counter.class, "counter", new PlainCounter()).active(); // at each member that carries it
             Counter counter = services.proxy(Counter.class, "counter"); // at any member
             counter.add(5);

@@ -34,7 +34,7 @@ class ServicesTest {
         container.awaitService("org.consort.Group", "(consort.group=test)");
         container.awaitService("org.consort.spi.transport.Transport", "(consort.transport=tcp)");
         container.awaitService("org.consort.spi.protocol.ProtocolFactory", "(consort.protocol=ring)");
-        container.awaitService("org.consort.spi.abstraction.AbstractionFactory", "(consort.abstraction=control)");
+        container.awaitService("org.consort.spi.model.ModelFactory", "(consort.abstraction=control)");
         container.awaitService("org.consort.control.Control", "(consort.group=test)");
         container.awaitState("ACTIVE");
     }

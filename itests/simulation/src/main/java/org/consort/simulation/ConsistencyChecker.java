@@ -14,19 +14,19 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.View;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /**
  * A model that asks all replicas again and again for a digest of their state. The oldest member submits a question, now and then one too large for a
  * block, and every member answers by a vote. Throws, so that its member fails, when two replicas differ or when an answer never comes into the log.
  */
-final class ConsistencyChecker implements Abstraction {
+final class ConsistencyChecker implements StateMachine {
 
     private static final long GAP_NANOS = 25_000_000L;
     private static final int LARGE_EVERY = 6;
@@ -40,7 +40,7 @@ final class ConsistencyChecker implements Abstraction {
     private static final int TIMEOUT_QUESTIONS_AFTER_RESTORE = 140;
 
     /** Makes it. */
-    record Factory() implements AbstractionFactory {
+    record Factory() implements ModelFactory {
         @Override
         public String name() {
             return "census";
@@ -65,12 +65,12 @@ final class ConsistencyChecker implements Abstraction {
         }
 
         @Override
-        public Abstraction machine(Context context) {
+        public StateMachine machine(StateMachineContext context) {
             return new ConsistencyChecker(context);
         }
     }
 
-    private final Context context;
+    private final StateMachineContext context;
     private final TreeMap<Long, Long> asked = new TreeMap<>();
     private final Map<Long, Long> unheard = new HashMap<>();
     private Optional<View> view = Optional.empty();
@@ -81,7 +81,7 @@ final class ConsistencyChecker implements Abstraction {
     private boolean asking;
     private boolean awaiting;
 
-    private ConsistencyChecker(Context context) {
+    private ConsistencyChecker(StateMachineContext context) {
         this.context = context;
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import org.consort.Force;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.control.machine.ControlFactory;
 import org.consort.quorum.QuorumFactory;
@@ -75,9 +75,11 @@ public enum QuorumRuns implements Runs {
     /** Made before the constants that use them. */
     private static final class Levels {
         /** What groups are forced onto. */
-        static final List<Stack> EITHER = List.of(Stack.of(QuorumFactory.TYPE), Stack.of(RingFactory.TYPE));
+        static final List<ProtocolStack> EITHER =
+                List.of(ProtocolStack.of(QuorumFactory.TYPE), ProtocolStack.of(RingFactory.TYPE));
 
-        static final List<Stack> ON_DISK = List.of(Stack.of(QuorumFactory.TYPE).with("storage", "durable"));
+        static final List<ProtocolStack> ON_DISK =
+                List.of(ProtocolStack.of(QuorumFactory.TYPE).with("storage", "durable"));
 
         static final SimulationLevel BARE = new SimulationLevel.Bare(
                 new TestedProtocol(new QuorumFactory(), new ByVotes(QuorumFactory.TYPE, true)));
@@ -197,18 +199,19 @@ public enum QuorumRuns implements Runs {
         List<Schedule.Timed> changes = new ArrayList<>();
         for (long left = random.between(1, 6); left > 0; left--) {
             String who = RandomSchedules.name(random.below(schedule.members()));
-            Stack stack = new Stack(random.chance(0.6) ? QuorumFactory.TYPE : RingFactory.TYPE, Map.of());
+            ProtocolStack stack =
+                    new ProtocolStack(random.chance(0.6) ? QuorumFactory.TYPE : RingFactory.TYPE, Map.of());
             changes.add(new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.Restack(who, stack)));
         }
         return schedule.alsoFaults(changes);
     }
 
-    private static Schedule forced(Schedule schedule, List<Stack> to) {
+    private static Schedule forced(Schedule schedule, List<ProtocolStack> to) {
         SeededRandom random = new SeededRandom(schedule.seed() + 4);
         List<Schedule.Timed> forces = new ArrayList<>();
         for (long left = random.between(1, 3); left > 0; left--) {
             String who = RandomSchedules.name(random.below(schedule.members()));
-            Stack stack = to.get(random.below(to.size()));
+            ProtocolStack stack = to.get(random.below(to.size()));
             Force how = random.chance(0.8) ? Force.IF_WEDGED : Force.EVEN_IF_ORDERING;
             forces.add(
                     new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.Force(who, stack, how)));

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.control.machine.ControlFactory;
 import org.consort.ring.RingFactory;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.ClusterSim.SeedLists;
@@ -70,11 +70,11 @@ public enum RingRuns implements Runs {
         static final SimulationLevel CONTRADICTORY_SEEDS =
                 new SimulationLevel.Whole(plan(new ControlFactory()).with(SeedLists.CONTRADICTORY));
 
-        private static SimulationLevel whole(AbstractionFactory... models) {
+        private static SimulationLevel whole(ModelFactory... models) {
             return new SimulationLevel.Whole(plan(models));
         }
 
-        private static ClusterSim.Plan plan(AbstractionFactory... models) {
+        private static ClusterSim.Plan plan(ModelFactory... models) {
             return new ClusterSim.Plan(RING, List.of(models), Map.of());
         }
     }
@@ -130,7 +130,7 @@ public enum RingRuns implements Runs {
             long at = schedule.faults().isEmpty() || random.chance(0.4)
                     ? random.between(0, schedule.load().millis())
                     : Math.max(0, random.pick(schedule.faults()).atMillis() + random.between(-15, 15));
-            Stack stack = new Stack(RingFactory.TYPE, settings(random, schedule.policy()));
+            ProtocolStack stack = new ProtocolStack(RingFactory.TYPE, settings(random, schedule.policy()));
             changes.add(new Schedule.Timed(at, new Fault.Restack(who, stack)));
         }
         return schedule.alsoFaults(changes);

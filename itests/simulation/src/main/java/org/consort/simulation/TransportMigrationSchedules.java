@@ -3,7 +3,7 @@ package org.consort.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
@@ -38,7 +38,7 @@ final class TransportMigrationSchedules {
         return schedule.faults(faults.toArray(new Schedule.Timed[0])).alsoFaults(stale);
     }
 
-    private static Stack over(Fault.Restack change, SeededRandom random) {
+    private static ProtocolStack over(Fault.Restack change, SeededRandom random) {
         return random.chance(0.8) ? change.stack().over(random.chance(0.6) ? OTHER : FIRST) : change.stack();
     }
 
@@ -52,7 +52,7 @@ final class TransportMigrationSchedules {
             long at = schedule.faults().isEmpty() || random.chance(0.4)
                     ? random.between(0, schedule.load().millis())
                     : Math.max(0, random.pick(schedule.faults()).atMillis() - random.between(0, 60));
-            moves.add(new Schedule.Timed(at, new Fault.Restack(who, new Stack(protocol, settings))));
+            moves.add(new Schedule.Timed(at, new Fault.Restack(who, new ProtocolStack(protocol, settings))));
         }
         return in(schedule.alsoFaults(moves));
     }

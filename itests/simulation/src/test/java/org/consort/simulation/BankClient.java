@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Reply;
-import org.consort.database.Committed;
+import org.consort.database.CommitResult;
 import org.consort.database.Database;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
-import org.consort.database.Reading;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.testkit.check.StrictSerializability.Access;
@@ -37,8 +37,8 @@ final class BankClient {
     private final BankWorkload bank;
     private final SeededRandom random;
     private final String name;
-    private final List<Grant> held = new ArrayList<>();
-    private final Map<Grant, String> vaults = new HashMap<>();
+    private final List<LockHandle> held = new ArrayList<>();
+    private final Map<LockHandle, String> vaults = new HashMap<>();
     private int number;
 
     BankClient(BankWorkload bank, SeededRandom random, String name) {
@@ -71,14 +71,14 @@ final class BankClient {
 
     private void open(Database database) {
         var unused = database.create(TABLE).thenAccept(reply -> {
-            Transaction.Builder all = Transaction.of();
+            Transaction.Builder all = Transaction.builder();
             Map<String, String> writes = new HashMap<>();
             for (int i = 0; i < ACCOUNTS; i++) {
                 all.ifAbsent(TABLE, account(i)).add(TABLE, account(i), EACH);
                 writes.put(account(i).toString(), String.valueOf(EACH));
             }
             long called = bank.now();
-            var unusedToo = database.submit(all.done())
+            var unusedToo = database.submit(all.build())
                     .thenAccept(done -> told(new Asked("opens", called, List.of(), writes), done));
         });
     }
@@ -91,14 +91,14 @@ final class BankClient {
         }
         long amount = random.between(1, 40);
         long called = bank.now();
-        var unused = database.submit(Transaction.of()
+        var unused = database.submit(Transaction.builder()
                         .get(TABLE, from)
                         .get(TABLE, to)
                         .add(TABLE, from, -amount, 0)
                         .add(TABLE, to, amount)
-                        .done())
+                        .build())
                 .thenAccept(reply -> {
-                    if (reply instanceof Reply.Done<Committed> done) {
+                    if (reply instanceof Reply.Done<CommitResult> done) {
                         List<Optional<Row>> rows = done.value().rows();
                         note(new Operation(
                                 name + " transfers",
@@ -138,7 +138,8 @@ final class BankClient {
                 .thenAccept(reply -> told(new Asked("thinks", called, reads, writes), reply));
     }
 
-    private static void put(org.consort.database.Session session, Key key, long sum, Map<String, String> writes) {
+    private static void put(
+            org.consort.database.TransactionContext session, Key key, long sum, Map<String, String> writes) {
         session.put(TABLE, key, java.nio.ByteBuffer.allocate(8).putLong(0, sum).array());
         writes.put(key.toString(), String.valueOf(sum));
     }
@@ -159,10 +160,10 @@ final class BankClient {
 
     private void count(Database database) {
         long called = bank.now();
-        var unused = database.latest().thenAccept(reply -> {
-            if (reply instanceof Reply.Done<Reading> done) {
-                try (Reading reading = done.value()) {
-                    List<Row> rows = reading.scan(TABLE, Range.prefix("account"), 100);
+        var unused = database.linearizableSnapshot().thenAccept(reply -> {
+            if (reply instanceof Reply.Done<DatabaseSnapshot> done) {
+                try (DatabaseSnapshot reading = done.value()) {
+                    List<Row> rows = reading.scan(TABLE, KeyRange.prefix("account"), 100);
                     long sum = rows.stream().mapToLong(Row::number).sum();
                     if (!rows.isEmpty() && sum != ACCOUNTS * EACH) {
                         bank.wrong.add("Bank: " + sum + " in all accounts at revision " + reading.revision());
@@ -195,7 +196,7 @@ final class BankClient {
         String value = name + "/" + number++;
         Optional<Row> before = database.get(TABLE, key);
         long called = bank.now();
-        var unused = database.compareAndPut(
+        var unused = database.putIfRevision(
                         TABLE, key, before.map(Row::revision).orElse(0L), value.getBytes(StandardCharsets.UTF_8))
                 .thenAccept(reply -> told(
                         new Asked("exchanges", called, List.of(access(key, before)), Map.of(key.toString(), value)),
@@ -222,9 +223,9 @@ final class BankClient {
         Key vault = Key.of("vault" + random.below(VAULTS));
         LockRequest request = LockRequest.exclusive(TABLE, vault)
                 .lease(Duration.ofMillis(random.between(1, 80)))
-                .waitAtMost(Duration.ofMillis(random.between(0, 400)));
+                .timeout(Duration.ofMillis(random.between(0, 400)));
         var unused = database.lock(request).thenAccept(reply -> {
-            if (reply instanceof Reply.Done<Grant> done) {
+            if (reply instanceof Reply.Done<LockHandle> done) {
                 bank.locks.granted(vault.toString(), done.value().token().index());
                 held.add(done.value());
                 vaults.put(done.value(), vault.toString());
@@ -237,7 +238,7 @@ final class BankClient {
         if (held.isEmpty()) {
             return;
         }
-        Grant grant = random.pick(held);
+        LockHandle grant = random.pick(held);
         String vault = vaults.get(grant);
         if (random.chance(0.2)) {
             held.remove(grant);
@@ -245,13 +246,13 @@ final class BankClient {
             return;
         }
         String value = name + "/" + number++;
-        Transaction write = Transaction.of()
+        Transaction write = Transaction.builder()
                 .put(TABLE, Key.of(vault), value.getBytes(StandardCharsets.UTF_8))
-                .under(grant)
-                .done();
+                .withLock(grant)
+                .build();
         long called = bank.now();
         var unused = database.submit(write).thenAccept(reply -> {
-            if (reply instanceof Reply.Done<Committed> done) {
+            if (reply instanceof Reply.Done<CommitResult> done) {
                 bank.locks.wrote(vault, grant.token().index(), done.receipt().index());
             }
             told(new Asked("uses its lock", called, List.of(), Map.of(vault, value)), reply);

@@ -9,9 +9,9 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.spi.Slab;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 
 /** Flaws that are planted in a database. */
 enum BankFlaw {
@@ -58,7 +58,7 @@ enum BankFlaw {
     }
 
     /** The context as the flawed machine uses it. */
-    Context bend(Context context) {
+    StateMachineContext bend(StateMachineContext context) {
         return this == READS_WHAT_IT_HAS ? new Hasty(context) : context;
     }
 
@@ -109,7 +109,7 @@ enum BankFlaw {
         }
     }
 
-    private record Hasty(Context context) implements Context {
+    private record Hasty(StateMachineContext context) implements StateMachineContext {
         @Override
         public Group group() {
             return context.group();
@@ -122,8 +122,8 @@ enum BankFlaw {
 
         @Override
         public void readPoint(Consumer<Outcome> then) {
-            context.execute(
-                    () -> then.accept(new Outcome.Acknowledged(new Receipt(0, BankWorkload.HAS), Abstraction.NOTHING)));
+            context.execute(() ->
+                    then.accept(new Outcome.Acknowledged(new Receipt(0, BankWorkload.HAS), StateMachine.NOTHING)));
         }
 
         @Override

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.testkit.sim.ClusterSim;
@@ -127,7 +127,8 @@ class BankTest {
             case 2 -> new Fault.Split(Set.of(who), random.between(200, 1_500));
             case 3 -> new Fault.Join(RandomSchedules.name(MEMBERS + random.below(2)));
             case 4 ->
-                new Fault.Restack(who, new Stack(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE, Map.of()));
+                new Fault.Restack(
+                        who, new ProtocolStack(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE, Map.of()));
             case 5 -> new Fault.Replace(who, Fault.Part.MODEL, random.between(1, 150));
             default ->
                 new Fault.FalseSuspicion(who, RandomSchedules.name(random.below(MEMBERS)), random.between(100, 700));

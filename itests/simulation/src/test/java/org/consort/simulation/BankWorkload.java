@@ -9,17 +9,17 @@ import java.util.Optional;
 import org.consort.Group;
 import org.consort.View;
 import org.consort.database.Database;
-import org.consort.database.Event;
-import org.consort.database.Range;
+import org.consort.database.KeyRange;
+import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.database.machine.DatabaseFactory;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.testkit.check.LockSafety;
 import org.consort.testkit.check.StrictSerializability;
@@ -69,7 +69,7 @@ final class BankWorkload extends WrappedFactory {
         Model model = wrapped.create(settings, group);
         Database api = (Database) model.api();
         BankClient client = new BankClient(this, random.split(), "c" + ++clients);
-        Watch watch = Watch.of(BankClient.TABLE, Range.all());
+        Watch watch = Watch.of(BankClient.TABLE, KeyRange.all());
         var unused = api.watch(watch, new RecordingListener(watches.listener("listener " + clients)));
         return new Model() {
             @Override
@@ -78,7 +78,7 @@ final class BankWorkload extends WrappedFactory {
             }
 
             @Override
-            public Abstraction machine(Context context) {
+            public StateMachine machine(StateMachineContext context) {
                 return new Driven(
                         model.machine(flaw.bend(context)),
                         context,
@@ -94,7 +94,7 @@ final class BankWorkload extends WrappedFactory {
 
     private record RecordingListener(WatchCompleteness.Listener listener) implements WatchListener {
         @Override
-        public void changed(long revision, List<Event> events) {
+        public void changed(long revision, List<RowEvent> events) {
             listener.changed(revision, what(events));
         }
 
@@ -104,7 +104,7 @@ final class BankWorkload extends WrappedFactory {
         }
     }
 
-    static String what(List<Event> events) {
+    static String what(List<RowEvent> events) {
         return events.stream()
                 .map(event ->
                         event.key() + "=" + event.row().map(BankClient::text).orElse(""))
@@ -113,15 +113,15 @@ final class BankWorkload extends WrappedFactory {
     }
 
     /** The database's machine, whose timers also wake the client. */
-    private final class Driven implements Abstraction {
-        private final Abstraction machine;
-        private final Context context;
+    private final class Driven implements StateMachine {
+        private final StateMachine machine;
+        private final StateMachineContext context;
         private final Runnable restored;
         private final Runnable client;
         private int acts;
         private boolean adopted;
 
-        Driven(Abstraction machine, Context context, Runnable restored, Runnable client) {
+        Driven(StateMachine machine, StateMachineContext context, Runnable restored, Runnable client) {
             this.machine = machine;
             this.context = context;
             this.restored = restored;

@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
 import org.consort.View;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /** A machine whose timers also drive a client, so that the client does something now and then as long as the machine is in the group. */
-final class ClientDriver implements Abstraction {
+final class ClientDriver implements StateMachine {
 
     private static final long TOKEN = Long.MIN_VALUE;
 
@@ -28,13 +28,13 @@ final class ClientDriver implements Abstraction {
      */
     record Manner(long gapNanos, int most, Runnable prompt, Runnable restored, Function<Entry, List<Entry>> bend) {}
 
-    private final Abstraction machine;
-    private final Context context;
+    private final StateMachine machine;
+    private final StateMachineContext context;
     private final Manner manner;
     private int prompts;
     private boolean adopted;
 
-    ClientDriver(Abstraction machine, Context context, Manner manner) {
+    ClientDriver(StateMachine machine, StateMachineContext context, Manner manner) {
         this.machine = machine;
         this.context = context;
         this.manner = manner;

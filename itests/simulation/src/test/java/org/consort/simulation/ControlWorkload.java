@@ -13,20 +13,20 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.control.Change;
+import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
-import org.consort.control.Execution;
 import org.consort.control.InlineHandler;
-import org.consort.control.Rule;
 import org.consort.control.machine.ControlFactory;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /**
@@ -74,7 +74,7 @@ final class ControlWorkload extends WrappedFactory {
             }
 
             @Override
-            public Abstraction machine(Context context) {
+            public StateMachine machine(StateMachineContext context) {
                 application.begins(context.group().self());
                 return new Driven(model.machine(context), context, application);
             }
@@ -114,7 +114,7 @@ final class ControlWorkload extends WrappedFactory {
             conclusions.put(
                     text,
                     control.submit(Change.of(conclusions.size() % 4 == 0 ? LEDGER : LINES, text)
-                            .decidedBy(Rule.majority())
+                            .decidedBy(CommitRule.majority())
                             .ejectingDissenters()));
         }
 
@@ -132,7 +132,7 @@ final class ControlWorkload extends WrappedFactory {
         int sinceAdopted;
         boolean hasErred;
 
-        void add(Execution execution) {
+        void add(ChangeExecution execution) {
             texts.add(StandardCharsets.UTF_8.decode(execution.argument()).toString());
             sinceAdopted++;
         }
@@ -152,7 +152,7 @@ final class ControlWorkload extends WrappedFactory {
 
     private record Lines(Texts texts) implements InlineHandler {
         @Override
-        public ByteBuffer apply(Execution execution) {
+        public ByteBuffer apply(ChangeExecution execution) {
             texts.add(execution);
             return EMPTY;
         }
@@ -175,12 +175,12 @@ final class ControlWorkload extends WrappedFactory {
         }
 
         @Override
-        public ByteBuffer prepare(Execution execution) {
+        public ByteBuffer prepare(ChangeExecution execution) {
             return flaw.dissents() && isTheTime() ? ByteBuffer.wrap(new byte[] {1}) : EMPTY;
         }
 
         @Override
-        public void commit(Execution execution, Decision decision) {
+        public void commit(ChangeExecution execution, Decision decision) {
             if (flaw.fails() && isTheTime()) {
                 throw new IllegalStateException("planted");
             }
@@ -205,7 +205,8 @@ final class ControlWorkload extends WrappedFactory {
     }
 
     /** Control's machine, whose timers also wake the application. */
-    private record Driven(Abstraction machine, Context context, Application application) implements Abstraction {
+    private record Driven(StateMachine machine, StateMachineContext context, Application application)
+            implements StateMachine {
 
         Driven {
             context.callAfter(GAP_NANOS, TOKEN);

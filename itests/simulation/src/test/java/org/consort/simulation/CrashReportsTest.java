@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.ring.RingFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
@@ -30,7 +30,7 @@ class CrashReportsTest {
     /** The others had begun the next epoch when they lost power, and may not have written that down yet. */
     @Test
     void right_after_a_stack_change() {
-        Stack next = new Stack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
+        ProtocolStack next = new ProtocolStack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
         for (long gap = 10; gap <= 40; gap += 2) {
             for (long seed = 1; seed <= 5; seed++) {
                 List<Schedule.Timed> faults = new ArrayList<>();

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.testkit.sim.ClusterSim;
@@ -61,7 +61,7 @@ class DurableSeedsTest {
     /** The configuration of a node is what a founder would begin with. It says nothing about what the group had last. */
     @Test
     void a_group_that_was_moved_to_disk_outlives_its_processes_whatever_is_configured() {
-        Stack durable = new Stack("quorum", Map.of("storage", "durable"));
+        ProtocolStack durable = new ProtocolStack("quorum", Map.of("storage", "durable"));
         for (int seed = 1; seed <= 20; seed++) {
             Schedule schedule = Schedule.quiet(seed, 3)
                     .load(new Schedule.Load(2_500, 20_000, 100, 1))

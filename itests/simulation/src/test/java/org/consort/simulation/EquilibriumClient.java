@@ -6,11 +6,11 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.ReplyException;
 import org.consort.equilibrium.Agreement;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Join;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Standing;
 import org.consort.testkit.sim.SeededRandom;
 
 /** A client at one node that takes part in three agreements, and records what it proposes and sees. */
@@ -59,9 +59,9 @@ final class EquilibriumClient {
     }
 
     private Agreements begin() {
-        Equilibrium equilibrium = group.abstraction(Equilibrium.class);
+        Equilibrium equilibrium = group.get(Equilibrium.class);
         Agreements made = new Agreements(
-                equilibrium.agreement("seen", new Join()),
+                equilibrium.agreement("seen", new MaxMap()),
                 equilibrium.agreement("middle", new Midpoint(EPSILON)),
                 equilibrium.agreement("mean", new Average(EPSILON)));
         agreements = Optional.of(made);
@@ -140,7 +140,7 @@ final class EquilibriumClient {
     }
 
     private <T> Optional<String> unsettled(Agreement<T> agreement) {
-        Optional<Standing<T>> now = agreement.view();
+        Optional<AgreementStatus<T>> now = agreement.view();
         return now.filter(standing -> !standing.isSettled())
                 .map(standing -> agreement.name() + " at " + name + " ended as " + standing);
     }

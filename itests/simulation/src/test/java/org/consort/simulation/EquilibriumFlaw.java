@@ -10,8 +10,8 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.abstraction.OrderedEntry;
 
 /** Flaws that are planted in equilibrium agreement. */
@@ -68,14 +68,14 @@ enum EquilibriumFlaw {
     }
 
     /** The context as the flawed machine uses it. */
-    Context bend(Context context) {
+    StateMachineContext bend(StateMachineContext context) {
         return this != NONE && context.group().self().name().equals(ONE) ? new Bent(this, context) : context;
     }
 
-    private record Bent(EquilibriumFlaw flaw, Context context) implements Context {
+    private record Bent(EquilibriumFlaw flaw, StateMachineContext context) implements StateMachineContext {
         @Override
         public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
-            return context.submit(level == Delivery.BROADCAST ? flaw.said(payload) : payload, level);
+            return context.submit(level == Delivery.BEST_EFFORT ? flaw.said(payload) : payload, level);
         }
 
         @Override

@@ -10,9 +10,9 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.equilibrium.machine.EquilibriumFactory;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.check.ApproximateAgreement;
 import org.consort.testkit.check.ExactMean;
 import org.consort.testkit.check.LatticeAgreement;
@@ -93,8 +93,8 @@ final class EquilibriumWorkload extends WrappedFactory {
             }
 
             @Override
-            public Abstraction machine(Context context) {
-                Abstraction machine = model.machine(flaw.bend(context));
+            public StateMachine machine(StateMachineContext context) {
+                StateMachine machine = model.machine(flaw.bend(context));
                 return new ClientDriver(
                         new LossyMachine(machine, random.split(), loss, flaw),
                         context,

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.consort.Force;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An operator forces groups of whole nodes to continue when their protocol can order nothing any more. */
 class ForceTest {
 
-    private static final Stack QUORUM = Stack.of("quorum");
-    private static final Stack DURABLE = QUORUM.with("storage", "durable");
-    private static final Stack RING = Stack.of("ring");
+    private static final ProtocolStack QUORUM = ProtocolStack.of("quorum");
+    private static final ProtocolStack DURABLE = QUORUM.with("storage", "durable");
+    private static final ProtocolStack RING = ProtocolStack.of("ring");
     private static final Schedule.Load LOAD = new Schedule.Load(4_000, 20_000, 100, 1);
 
     private static Schedule.Timed at(long millis, Fault fault) {

@@ -11,9 +11,9 @@ import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.machine.MemoryFactory;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.SeededRandom;
 
 /** The shared memory, on which the nodes run one litmus program after the other, each on separate variables. */
@@ -149,14 +149,14 @@ final class LitmusModel extends WrappedFactory {
             }
 
             @Override
-            public Abstraction machine(Context context) {
+            public StateMachine machine(StateMachineContext context) {
                 return new ClientDriver(
                         model.machine(flaw.bend(context)),
                         context,
                         new ClientDriver.Manner(
                                 GAP_NANOS,
                                 MOST,
-                                () -> thread(group).prompt(group.abstraction(Memory.class)),
+                                () -> thread(group).prompt(group.get(Memory.class)),
                                 () -> {},
                                 flaw.bends()));
             }

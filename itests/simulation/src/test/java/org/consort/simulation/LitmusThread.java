@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Reply;
 import org.consort.ReplyException;
 import org.consort.memory.Memory;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
 import org.consort.testkit.sim.SeededRandom;
 
 /** One thread of a litmus program: takes its next step when it is prompted, or at random waits for another prompt. */
@@ -99,9 +99,9 @@ final class LitmusThread {
         } else if (next instanceof Litmus.Read read) {
             read(region, model.offset(read.variable()), read.register());
         } else if (next instanceof Litmus.Final read) {
-            awaited = into(read.register(), region.getVolatile(Type.LONG, model.offset(read.variable())));
+            awaited = into(read.register(), region.getVolatile(NumberType.LONG, model.offset(read.variable())));
         } else if (next instanceof Litmus.Add add) {
-            released = heard(region.getAndAdd(Type.LONG, model.offset(add.variable()), 1L));
+            released = heard(region.getAndAdd(NumberType.LONG, model.offset(add.variable()), 1L));
             awaited = released;
         } else if (model.program().mode() == Litmus.Mode.PLAIN) {
             released = heard(mine.release());
@@ -111,16 +111,16 @@ final class LitmusThread {
     private void write(Region region, long offset, long value) {
         switch (model.program().mode()) {
             case PLAIN -> region.setLong(offset, value);
-            case ORDERED -> released = heard(region.setRelease(Type.LONG, offset, value));
-            case VOLATILE -> released = heard(region.setVolatile(Type.LONG, offset, value));
+            case ORDERED -> released = heard(region.setRelease(NumberType.LONG, offset, value));
+            case VOLATILE -> released = heard(region.setVolatile(NumberType.LONG, offset, value));
         }
     }
 
     private void read(Region region, long offset, int register) {
         switch (model.program().mode()) {
             case PLAIN -> model.register(register, region.getLong(offset));
-            case ORDERED -> awaited = into(register, region.getAcquire(Type.LONG, offset));
-            case VOLATILE -> awaited = into(register, region.getVolatile(Type.LONG, offset));
+            case ORDERED -> awaited = into(register, region.getAcquire(NumberType.LONG, offset));
+            case VOLATILE -> awaited = into(register, region.getVolatile(NumberType.LONG, offset));
         }
     }
 

@@ -5,22 +5,22 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.consort.View;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 import org.consort.testkit.sim.SeededRandom;
 
 /** A machine that misses some of the messages outside the log. */
-final class LossyMachine implements Abstraction {
+final class LossyMachine implements StateMachine {
 
-    private final Abstraction machine;
+    private final StateMachine machine;
     private final SeededRandom random;
     private final double loss;
     private final EquilibriumFlaw flaw;
     private Optional<View> view = Optional.empty();
 
-    LossyMachine(Abstraction machine, SeededRandom random, double loss, EquilibriumFlaw flaw) {
+    LossyMachine(StateMachine machine, SeededRandom random, double loss, EquilibriumFlaw flaw) {
         this.machine = machine;
         this.random = random;
         this.loss = loss;

@@ -9,15 +9,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Reply;
 import org.consort.ReplyException;
-import org.consort.memory.Change;
+import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
-import org.consort.memory.Passage;
-import org.consort.memory.Publication;
+import org.consort.memory.MemoryEvent;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionWatch;
+import org.consort.memory.ReleasedWrites;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
 import org.consort.testkit.check.MemoryOrder.Operation;
 import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
@@ -41,7 +41,7 @@ final class MemoryClient {
     private final String name;
     private final AcknowledgedWrites notes;
     private Optional<Session> session = Optional.empty();
-    private Optional<Watch> watch = Optional.empty();
+    private Optional<RegionWatch> watch = Optional.empty();
     private boolean waits;
 
     MemoryClient(MemoryWorkload shared, SeededRandom random, String name) {
@@ -52,7 +52,7 @@ final class MemoryClient {
     }
 
     /** What it watches, once it does. */
-    Optional<Watch> watch() {
+    Optional<RegionWatch> watch() {
         return watch;
     }
 
@@ -74,10 +74,10 @@ final class MemoryClient {
 
     private void begin(Memory memory) {
         session = Optional.of(Session.on(shared.flaw == MemoryFlaw.FORGETS_OWN_WRITES ? forgetful(memory) : memory));
-        Watch here = Watch.of(ONE);
+        RegionWatch here = RegionWatch.of(ONE);
         watch = Optional.of(here);
         memory.watch(here, new RecordingListener(ONE, Optional.of(shared.watches.listener(name))));
-        memory.watch(Watch.of(TWO), new RecordingListener(TWO, Optional.empty()));
+        memory.watch(RegionWatch.of(TWO), new RecordingListener(TWO, Optional.empty()));
     }
 
     private void act(Memory memory, Session mine) {
@@ -115,14 +115,14 @@ final class MemoryClient {
         notes.writes(cell, value);
         AcknowledgedWrites.Release release = notes.releases();
         var unused = region(mine, cell)
-                .setVolatile(Type.LONG, offset(cell), value)
+                .setVolatile(NumberType.LONG, offset(cell), value)
                 .thenAccept(reply -> notes.told(release, reply, Map.of(), Map.of()));
     }
 
     private void add(Session mine) {
         AcknowledgedWrites.Release release = notes.releases();
         var unused = region(mine, COUNTER)
-                .getAndAdd(Type.LONG, offset(COUNTER), 1L)
+                .getAndAdd(NumberType.LONG, offset(COUNTER), 1L)
                 .thenAccept(reply -> {
                     long before = reply instanceof Reply.Done<Long> done ? done.value() : 0;
                     notes.told(release, reply, Map.of(COUNTER, before), Map.of(COUNTER, before + 1));
@@ -134,7 +134,7 @@ final class MemoryClient {
         long value = shared.value();
         AcknowledgedWrites.Release release = notes.releases();
         var unused = region(mine, EXCHANGED)
-                .compareAndExchange(Type.LONG, offset(EXCHANGED), expected, value)
+                .compareAndExchange(NumberType.LONG, offset(EXCHANGED), expected, value)
                 .thenAccept(reply -> {
                     long before = reply instanceof Reply.Done<Long> done ? done.value() : 0;
                     notes.told(
@@ -151,18 +151,20 @@ final class MemoryClient {
             return;
         }
         long called = shared.now();
-        var unused = region(mine, cell).getVolatile(Type.LONG, offset(cell)).thenAccept(reply -> {
-            if (reply instanceof Reply.Done<Long> done) {
-                shared.order.ordered(new Operation(
-                        name + " reads",
-                        called,
-                        shared.now(),
-                        done.receipt().index(),
-                        false,
-                        Map.of(cell, done.value()),
-                        Map.of()));
-            }
-        });
+        var unused = region(mine, cell)
+                .getVolatile(NumberType.LONG, offset(cell))
+                .thenAccept(reply -> {
+                    if (reply instanceof Reply.Done<Long> done) {
+                        shared.order.ordered(new Operation(
+                                name + " reads",
+                                called,
+                                shared.now(),
+                                done.receipt().index(),
+                                false,
+                                Map.of(cell, done.value()),
+                                Map.of()));
+                    }
+                });
     }
 
     private void readAcquire(Session mine) {
@@ -170,11 +172,13 @@ final class MemoryClient {
         if (notes.own(cell).isPresent()) {
             return;
         }
-        var unused = region(mine, cell).getAcquire(Type.LONG, offset(cell)).thenAccept(reply -> {
-            if (reply instanceof Reply.Done<Long> done) {
-                shared.order.read(name, cell, done.value(), Optional.empty());
-            }
-        });
+        var unused = region(mine, cell)
+                .getAcquire(NumberType.LONG, offset(cell))
+                .thenAccept(reply -> {
+                    if (reply instanceof Reply.Done<Long> done) {
+                        shared.order.read(name, cell, done.value(), Optional.empty());
+                    }
+                });
     }
 
     private void read(Session mine) {
@@ -187,17 +191,17 @@ final class MemoryClient {
     private void meet(Memory memory, Session mine) {
         if (waits) {
             if (random.chance(0.1)) {
-                var unused = memory.withdraw(BARRIER);
+                var unused = memory.leaveBarrier(BARRIER);
             }
             return;
         }
         release(mine);
         waits = true;
         shared.arrives();
-        CompletableFuture<Reply<Passage>> passed = memory.barrier(BARRIER, MemoryWorkload.PARTIES);
+        CompletableFuture<Reply<BarrierResult>> passed = memory.awaitBarrier(BARRIER, MemoryWorkload.PARTIES);
         var unused = passed.thenAccept(reply -> {
             waits = false;
-            if (reply instanceof Reply.Done<Passage> done) {
+            if (reply instanceof Reply.Done<BarrierResult> done) {
                 shared.passed(name, done.value());
             }
         });
@@ -218,7 +222,7 @@ final class MemoryClient {
                     try {
                         Object result = method.invoke(memory, arguments);
                         if (method.getName().equals("publish")) {
-                            ((Publication) arguments[0]).settle(Publication.Fate.APPLIED);
+                            ((ReleasedWrites) arguments[0]).settle(ReleasedWrites.Fate.APPLIED);
                         }
                         return result;
                     } catch (InvocationTargetException e) {
@@ -227,7 +231,7 @@ final class MemoryClient {
                 });
     }
 
-    private final class RecordingListener implements WatchListener {
+    private final class RecordingListener implements RegionListener {
         private final String region;
         private final Optional<WatchCompleteness.Listener> listener;
 
@@ -237,9 +241,9 @@ final class MemoryClient {
         }
 
         @Override
-        public void changed(long index, List<Change> changes) {
+        public void changed(long index, List<MemoryEvent> changes) {
             Map<String, Long> cells = new TreeMap<>();
-            for (Change change : changes) {
+            for (MemoryEvent change : changes) {
                 for (int at = 0; at < change.bytes().remaining(); at += Long.BYTES) {
                     cells.put(region + (change.offset() + at), change.bytes().getLong(at));
                 }

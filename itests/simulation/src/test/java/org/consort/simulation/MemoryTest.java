@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
@@ -85,7 +85,7 @@ class MemoryTest {
         assertEquals(Optional.empty(), memory.violation(), "seed " + seed);
     }
 
-    static SimResult run(AbstractionFactory memory, long seed, boolean faulty) {
+    static SimResult run(ModelFactory memory, long seed, boolean faulty) {
         return ClusterSim.runOnce(
                 new ClusterSim.Plan(
                         List.of(new RingFactory(), new QuorumFactory()),
@@ -116,7 +116,8 @@ class MemoryTest {
             case 2 -> new Fault.Split(Set.of(who), random.between(200, 1_500));
             case 3 -> new Fault.Join(RandomSchedules.name(MEMBERS + random.below(2)));
             case 4 ->
-                new Fault.Restack(who, new Stack(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE, Map.of()));
+                new Fault.Restack(
+                        who, new ProtocolStack(random.chance(0.5) ? RingFactory.TYPE : QuorumFactory.TYPE, Map.of()));
             case 5 -> new Fault.Replace(who, Fault.Part.MODEL, random.between(1, 150));
             default ->
                 new Fault.FalseSuspicion(who, RandomSchedules.name(random.below(MEMBERS)), random.between(100, 700));

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Group;
+import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
-import org.consort.memory.Passage;
-import org.consort.memory.Watch;
+import org.consort.memory.RegionWatch;
 import org.consort.memory.machine.MemoryFactory;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.check.MemoryOrder;
 import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
@@ -57,7 +57,7 @@ final class MemoryWorkload extends WrappedFactory {
         arrivals++;
     }
 
-    void passed(String who, Passage passage) {
+    void passed(String who, BarrierResult passage) {
         String other =
                 passages.computeIfAbsent(passage.index(), i -> new TreeMap<>()).put(passage.arrival(), who);
         if (other != null || passage.arrival() >= PARTIES) {
@@ -98,21 +98,21 @@ final class MemoryWorkload extends WrappedFactory {
             }
 
             @Override
-            public Abstraction machine(Context context) {
+            public StateMachine machine(StateMachineContext context) {
                 return new ClientDriver(
                         model.machine(flaw.bend(context)),
                         context,
                         new ClientDriver.Manner(
                                 GAP_NANOS,
                                 MOST,
-                                () -> client.act(group.abstraction(Memory.class)),
+                                () -> client.act(group.get(Memory.class)),
                                 () -> client.watch().ifPresent(watch -> forget(watch, (Memory) model.api())),
                                 flaw.bends()));
             }
         };
     }
 
-    private void forget(Watch watch, Memory present) {
+    private void forget(RegionWatch watch, Memory present) {
         if (flaw == MemoryFlaw.FORGETS_WATCHES && watch.told() >= 0) {
             watch.told(Math.max(watch.told(), present.position().index()));
         }

@@ -12,11 +12,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.consort.MemberId;
-import org.consort.spi.replication.Attempt;
-import org.consort.spi.replication.Call;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
-import org.consort.spi.replication.Site;
+import org.consort.spi.replication.ReplicationContext;
+import org.consort.spi.replication.ServiceCall;
+import org.consort.spi.replication.SpeculativeResult;
 
 /** Flaws that are planted in replicated services. */
 enum NotesFlaw {
@@ -46,26 +46,26 @@ enum NotesFlaw {
         }
 
         @Override
-        public Replication begin(Site site) {
+        public Replication begin(ReplicationContext site) {
             return new Flawed(algorithm.begin(site), site, flaw);
         }
     }
 
     private static final class Flawed implements Replication {
         private final Replication replication;
-        private final Site site;
+        private final ReplicationContext site;
         private final NotesFlaw flaw;
-        private final Deque<Call> last = new ArrayDeque<>();
+        private final Deque<ServiceCall> last = new ArrayDeque<>();
         private List<MemberId> carriers = List.of();
 
-        Flawed(Replication replication, Site site, NotesFlaw flaw) {
+        Flawed(Replication replication, ReplicationContext site, NotesFlaw flaw) {
             this.replication = replication;
             this.site = site;
             this.flaw = flaw;
         }
 
         @Override
-        public void ordered(Call call) {
+        public void ordered(ServiceCall call) {
             boolean skips = flaw == SKIPS_CALLS && site.self().name().equals("b") && call.index() % 13 == 0;
             if (!skips) {
                 replication.ordered(call);
@@ -93,12 +93,12 @@ enum NotesFlaw {
         }
 
         @Override
-        public void executed(Call call, ByteBuffer result) {
+        public void executed(ServiceCall call, ByteBuffer result) {
             replication.executed(call, result);
         }
 
         @Override
-        public void attempted(Attempt attempt) {
+        public void attempted(SpeculativeResult attempt) {
             if (flaw == TELLS_TOO_SOON) {
                 for (int i = 0; i < attempt.calls().size(); i++) {
                     site.answer(

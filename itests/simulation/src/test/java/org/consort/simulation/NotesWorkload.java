@@ -16,11 +16,11 @@ import org.consort.services.machine.ServicesFactory;
 import org.consort.services.replication.ActiveAlgorithm;
 import org.consort.services.replication.HotStandbyAlgorithm;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.testkit.check.CallsExactlyOnce;
 import org.consort.testkit.sim.SeededRandom;
@@ -82,20 +82,20 @@ final class NotesWorkload extends WrappedFactory {
             }
 
             @Override
-            public Abstraction machine(Context context) {
+            public StateMachine machine(StateMachineContext context) {
                 return new Driven(model.machine(context), context, client);
             }
         };
     }
 
     /** The services' machine, whose timers also wake the client. */
-    private final class Driven implements Abstraction {
-        private final Abstraction machine;
-        private final Context context;
+    private final class Driven implements StateMachine {
+        private final StateMachine machine;
+        private final StateMachineContext context;
         private final NotesClient client;
         private int acts;
 
-        Driven(Abstraction machine, Context context, NotesClient client) {
+        Driven(StateMachine machine, StateMachineContext context, NotesClient client) {
             this.machine = machine;
             this.context = context;
             this.client = client;

@@ -16,8 +16,8 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 import org.consort.testkit.check.Linearizability;
@@ -136,7 +136,7 @@ class ReadsTest {
         }
 
         @Override
-        public Protocol create(Settings settings, MemberId self, Sink sink) {
+        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
             Bent bent = new Bent(sink, bug);
             Protocol machine = sound.create(settings, self, bent);
             return (Protocol) Proxy.newProxyInstance(
@@ -154,13 +154,13 @@ class ReadsTest {
     }
 
     /** What the machine does, with the bug. */
-    private static final class Bent implements Sink {
-        private final Sink sink;
+    private static final class Bent implements ProtocolContext {
+        private final ProtocolContext sink;
         private final Bug bug;
         private final Set<Long> open = new HashSet<>();
         private long last;
 
-        private Bent(Sink sink, Bug bug) {
+        private Bent(ProtocolContext sink, Bug bug) {
             this.sink = sink;
             this.bug = bug;
         }

@@ -13,7 +13,7 @@ import org.consort.control.machine.ControlFactory;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.testkit.check.Event;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class StackChangeTest {
 
-    private static final Stack OTHER = new Stack("ring", Map.of("window.bytes", "9000"));
+    private static final ProtocolStack OTHER = new ProtocolStack("ring", Map.of("window.bytes", "9000"));
 
     @Test
     void the_log_goes_on_in_a_new_epoch_at_every_member() {
@@ -45,7 +45,7 @@ class StackChangeTest {
             changes.add(new Schedule.Timed(100, new Fault.Slow("a", 1_000, 2_900)));
             changes.add(new Schedule.Timed(100, new Fault.Slow("b", 1_000, 2_900)));
             for (int i = 0; i < 12; i++) {
-                Stack next = new Stack(i % 2 == 0 ? "quorum" : "ring", Map.of());
+                ProtocolStack next = new ProtocolStack(i % 2 == 0 ? "quorum" : "ring", Map.of());
                 changes.add(new Schedule.Timed(150 + 100 * i, new Fault.Restack("b", next)));
             }
             SimResult result = ClusterSim.run(

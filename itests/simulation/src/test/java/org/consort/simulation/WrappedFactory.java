@@ -1,13 +1,13 @@
 package org.consort.simulation;
 
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 
 /** Takes the place of a model that comes with Consort, and adds code of a test around it. */
-abstract class WrappedFactory implements AbstractionFactory {
+abstract class WrappedFactory implements ModelFactory {
 
-    final AbstractionFactory wrapped;
+    final ModelFactory wrapped;
 
-    WrappedFactory(AbstractionFactory wrapped) {
+    WrappedFactory(ModelFactory wrapped) {
         this.wrapped = wrapped;
     }
 

@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import org.consort.Group;
 import org.consort.View;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class LedgerModelContractTest extends AbstractionContract {
     }
 
     @Override
-    protected AbstractionFactory factory() {
+    protected ModelFactory factory() {
         return new Factory(Bug.NONE);
     }
 
@@ -60,14 +60,14 @@ class LedgerModelContractTest extends AbstractionContract {
     private static LedgerModelContractTest with(Bug bug) {
         return new LedgerModelContractTest() {
             @Override
-            protected AbstractionFactory factory() {
+            protected ModelFactory factory() {
                 return new Factory(bug);
             }
         };
     }
 
     /** Makes models that count. */
-    private record Factory(Bug bug) implements AbstractionFactory {
+    private record Factory(Bug bug) implements ModelFactory {
         @Override
         public String name() {
             return "ledger";
@@ -92,13 +92,13 @@ class LedgerModelContractTest extends AbstractionContract {
         }
 
         @Override
-        public Abstraction machine(Context context) {
+        public StateMachine machine(StateMachineContext context) {
             return new Machine(bug == Bug.KEEPS_BORROWED, bug == Bug.KEEPS_STATE ? shared : new TreeMap<>());
         }
     }
 
     /** Counts. If it keeps what it borrowed, it reads the last payload only when it writes its snapshot. */
-    private static final class Machine implements Abstraction {
+    private static final class Machine implements StateMachine {
         private final boolean keeps;
         private final TreeMap<Long, Long> counts;
         private Optional<Entry> kept = Optional.empty();

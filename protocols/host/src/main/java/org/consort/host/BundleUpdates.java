@@ -15,7 +15,7 @@ import org.consort.host.models.ModelSlot;
 import org.consort.host.network.ReplaceableChannel;
 import org.consort.host.network.ReplaceableTransport;
 import org.consort.host.wire.ModuleVersion;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
@@ -50,7 +50,7 @@ final class BundleUpdates {
      * @return true when the group no longer uses it and waits for another version; false if the group can't continue without it
      */
     CompletableFuture<Boolean> goes(Object module) {
-        if (module instanceof AbstractionFactory factory) {
+        if (module instanceof ModelFactory factory) {
             return then(Chain.MODULES, () -> modelGoes(factory));
         }
         if (module instanceof ProtocolFactory factory) {
@@ -70,7 +70,7 @@ final class BundleUpdates {
      * @return true when the group uses it or does not need it; false if the group can't continue with it
      */
     CompletableFuture<Boolean> comes(Object module) {
-        if (module instanceof AbstractionFactory factory) {
+        if (module instanceof ModelFactory factory) {
             return then(Chain.MODULES, () -> modelComes(factory));
         }
         if (module instanceof ProtocolFactory factory) {
@@ -89,8 +89,8 @@ final class BundleUpdates {
             return false;
         }
         String waits = "waiting for the bundles of " + String.join(", ", absent);
-        if (!group.why().endsWith(waits)) {
-            group.state(Group.State.JOINING, group.why() + "; " + waits);
+        if (!group.stateDetail().endsWith(waits)) {
+            group.state(Group.State.JOINING, group.stateDetail() + "; " + waits);
         }
         host.environment().after(RETRY_NANOS, retry);
         return true;
@@ -141,7 +141,7 @@ final class BundleUpdates {
         return next;
     }
 
-    private CompletableFuture<Boolean> modelGoes(AbstractionFactory factory) {
+    private CompletableFuture<Boolean> modelGoes(ModelFactory factory) {
         Optional<ModelSlot> slot = group.models().slotOf(factory);
         if (slot.isEmpty()) {
             return CompletableFuture.completedFuture(true);
@@ -162,7 +162,7 @@ final class BundleUpdates {
         });
     }
 
-    private CompletableFuture<Boolean> modelComes(AbstractionFactory factory) {
+    private CompletableFuture<Boolean> modelComes(ModelFactory factory) {
         Optional<ModelSlot> slot = group.models().slot(factory.name());
         if (slot.isEmpty() || slot.get().model().isPresent()) {
             return CompletableFuture.completedFuture(true);

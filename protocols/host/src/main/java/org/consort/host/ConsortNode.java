@@ -24,7 +24,7 @@ import org.consort.host.runtime.Callbacks;
 import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.JvmEnvironment;
 import org.consort.host.security.GroupSecurity;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
@@ -65,7 +65,7 @@ public final class ConsortNode implements Node {
     }
 
     @Override
-    public Group join(GroupSettings group, AbstractionFactory... own) {
+    public Group join(GroupSettings group, ModelFactory... own) {
         HostedGroup hosted;
         synchronized (groups) {
             if (closed) {
@@ -91,9 +91,9 @@ public final class ConsortNode implements Node {
         var unused = request(group);
     }
 
-    private Request request(GroupSettings group, AbstractionFactory... own) {
+    private Request request(GroupSettings group, ModelFactory... own) {
         ProtocolFactory protocol = GroupStartup.protocol(group, modules);
-        List<AbstractionFactory> models = models(group, own);
+        List<ModelFactory> models = models(group, own);
         HostSettings checked = HostSettings.of(group, prefixes(models));
         GroupStartup.checkProtocol(group, checked, protocol);
         GroupCounters counters = new GroupCounters();
@@ -108,7 +108,7 @@ public final class ConsortNode implements Node {
 
     /** A request to join a group, with the group's checked settings and its models. */
     private record Request(
-            GroupSettings group, HostSettings checked, List<AbstractionFactory> models, Protection protection) {}
+            GroupSettings group, HostSettings checked, List<ModelFactory> models, Protection protection) {}
 
     /** A group's security, and the counters that it reports to. */
     private record Protection(GroupCounters counters, GroupSecurity security) {}
@@ -136,8 +136,8 @@ public final class ConsortNode implements Node {
                 request.protection().security());
     }
 
-    private List<AbstractionFactory> models(GroupSettings group, AbstractionFactory... own) {
-        Map<String, AbstractionFactory> all = new TreeMap<>();
+    private List<ModelFactory> models(GroupSettings group, ModelFactory... own) {
+        Map<String, ModelFactory> all = new TreeMap<>();
         modules.abstractions().forEach(factory -> all.put(factory.name(), factory));
         HostSettings asked = HostSettings.of(group, prefixes(new ArrayList<>(all.values()), own));
         if (!asked.abstractions().isEmpty()) {
@@ -150,12 +150,12 @@ public final class ConsortNode implements Node {
             all.keySet().retainAll(asked.abstractions());
         }
         Arrays.stream(own).forEach(factory -> all.put(factory.name(), factory));
-        List<AbstractionFactory> sorted = new ArrayList<>(all.values());
-        sorted.sort(Comparator.comparing(AbstractionFactory::name));
+        List<ModelFactory> sorted = new ArrayList<>(all.values());
+        sorted.sort(Comparator.comparing(ModelFactory::name));
         return sorted;
     }
 
-    private List<String> prefixes(List<AbstractionFactory> models, AbstractionFactory... more) {
+    private List<String> prefixes(List<ModelFactory> models, ModelFactory... more) {
         List<String> prefixes = new ArrayList<>(modules.protocolTypes());
         modules.abstractions().forEach(factory -> prefixes.add(factory.name()));
         models.forEach(factory -> prefixes.add(factory.name()));

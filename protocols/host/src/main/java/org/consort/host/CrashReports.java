@@ -22,7 +22,7 @@ import org.consort.host.wire.CrashReport;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.LastView;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -205,7 +205,8 @@ final class CrashReports {
         Peer sender = local.peers.find(from);
         boolean isOwn = from.equals(report.member()) || from.succeeds(report.member());
         if (!isOwn && (sender == null || !sender.member)) {
-            throw new BadFrame("a crash report of " + report.member() + " from " + from + ", which is no member");
+            throw new BadFrameException(
+                    "a crash report of " + report.member() + " from " + from + ", which is no member");
         }
         Peer reported = local.peers.find(report.member());
         if (from.succeeds(report.member()) && reported != null && (sender == null || reported.isAliveBeside(sender))) {
@@ -226,7 +227,7 @@ final class CrashReports {
         CrashReport report = CrashReport.read(in);
         in.atEnd();
         if (!report.member().equals(dead)) {
-            throw new BadFrame("a crash report of " + report.member() + " in the name of " + dead);
+            throw new BadFrameException("a crash report of " + report.member() + " in the name of " + dead);
         }
         take(report, nowNanos);
     }
@@ -337,7 +338,7 @@ final class CrashReports {
         }
     }
 
-    /** See {@link org.consort.spi.protocol.Sink#leavesOut}. */
+    /** See {@link org.consort.spi.protocol.ProtocolContext#leavesOut}. */
     boolean leavesOut(Collection<MemberId> members) {
         if (leftOut.addAll(members)) {
             write();

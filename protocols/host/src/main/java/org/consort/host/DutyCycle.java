@@ -13,7 +13,7 @@ import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.peers.Peer;
 import org.consort.host.runtime.InvariantViolation;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 
@@ -23,7 +23,7 @@ import org.consort.spi.protocol.Protocol;
  */
 final class DutyCycle {
 
-    private static final Delivery[] LEVELS = {Delivery.ATOMIC, Delivery.RELIABLE, Delivery.BROADCAST};
+    private static final Delivery[] LEVELS = {Delivery.ATOMIC, Delivery.RELIABLE, Delivery.BEST_EFFORT};
     private static final long STATISTICS_NANOS = 1_000_000_000L;
     private static final long EARLY_LIMIT_BYTES = 1L << 24;
 
@@ -90,7 +90,7 @@ final class DutyCycle {
     private void earlyFrame(FrameOrigin frame, Slab slab, int offset, int length) {
         try {
             protocolFrame(frame, slab, offset, length);
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             local.host.counters().add(Count.FRAMES_BAD);
         }
     }

@@ -104,7 +104,7 @@ final class Ejection {
 
     private void stay() {
         String explained = why + "; but it stays, since no other member has the group's state";
-        if (!local.host.group().why().equals(explained)) {
+        if (!local.host.group().stateDetail().equals(explained)) {
             LOG.error("CONSORT-H203 group={} member={} {}", local.name(), local.self, explained);
             local.host.group().state(Group.State.ACTIVE, explained);
         }

@@ -12,7 +12,7 @@ import org.consort.Delivery;
 import org.consort.Force;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.View;
 import org.consort.host.metrics.GroupCounters.Count;
@@ -26,7 +26,7 @@ import org.consort.host.wire.ForceFrame.Offer;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.FrameWriter;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Salvage;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +46,7 @@ final class ForcedStackChange {
     /** A forced change that was requested at this member. */
     private static final class Task {
         final long token;
-        final Stack stack;
+        final ProtocolStack stack;
         final boolean insists;
         /** Whether the group continues by itself. Then every member in reach has to answer. */
         final boolean isAutomatic;
@@ -59,7 +59,12 @@ final class ForcedStackChange {
         /** Whether the members were told that submissions wait somewhere, and nothing is ordered. */
         boolean submissionsWait;
 
-        Task(long token, Stack stack, boolean insists, boolean isAutomatic, CompletableFuture<StackOutcome> outcome) {
+        Task(
+                long token,
+                ProtocolStack stack,
+                boolean insists,
+                boolean isAutomatic,
+                CompletableFuture<StackOutcome> outcome) {
             this.token = token;
             this.stack = stack;
             this.insists = insists;
@@ -76,7 +81,7 @@ final class ForcedStackChange {
     }
 
     /** A user of this node forces another stack. */
-    void begin(Stack wanted, Force how, CompletableFuture<StackOutcome> outcome) {
+    void begin(ProtocolStack wanted, Force how, CompletableFuture<StackOutcome> outcome) {
         if (!isPossible()) {
             boolean isAllowed = local.host.security().mayChange(local.self.name());
             if (isAllowed && local.joiner.forceRetained(wanted, how, outcome)) {
@@ -85,14 +90,14 @@ final class ForcedStackChange {
             settle(
                     outcome,
                     new StackOutcome.Refused("this node is not in the group: "
-                            + local.host.group().why()));
+                            + local.host.group().stateDetail()));
             return;
         }
         if (task != null) {
             settle(outcome, new StackOutcome.Refused("this node forces another change already; wait for its outcome"));
             return;
         }
-        Stack stack = local.host.security().inner(wanted, here());
+        ProtocolStack stack = local.host.security().inner(wanted, here());
         if (!stack.transport().equals(here())) {
             settle(
                     outcome,
@@ -112,7 +117,7 @@ final class ForcedStackChange {
     /** The blocked members have all that is left of the group's state: the one that holds most continues with the present stack. */
     void continueWithRemainingCopies() {
         if (task == null) {
-            Stack stack = local.membership.published();
+            ProtocolStack stack = local.membership.published();
             ask(new Task(local.host.environment().random(), stack, false, true, new CompletableFuture<>()));
         }
     }
@@ -149,10 +154,10 @@ final class ForcedStackChange {
                 : local.membership.stalled();
     }
 
-    private Salvage held() {
+    private UndeliveredTail held() {
         return local.recovery.isSeeking()
                 ? local.recovery.salvage()
-                : local.epochs.protocol().map(Protocol::salvage).orElse(Salvage.NONE);
+                : local.epochs.protocol().map(Protocol::salvage).orElse(UndeliveredTail.NONE);
     }
 
     /** A message from a member of this view about a forced change. */
@@ -215,7 +220,7 @@ final class ForcedStackChange {
         task = null;
     }
 
-    private Offer offer(long token, Stack stack, MemberId by) {
+    private Offer offer(long token, ProtocolStack stack, MemberId by) {
         return new Offer(
                 token,
                 local.membership.epoch(),
@@ -233,7 +238,7 @@ final class ForcedStackChange {
         return local.paths.main().transport;
     }
 
-    private Optional<String> clash(Stack stack, MemberId by) {
+    private Optional<String> clash(ProtocolStack stack, MemberId by) {
         GroupSecurity security = local.host.security();
         boolean changesNothing =
                 stack.equals(local.membership.published()) && local.remainingCopies.noOtherNodeHasState();
@@ -325,7 +330,7 @@ final class ForcedStackChange {
     }
 
     /** Ends the epoch here, and continues alone in this view. */
-    private void goOn(Stack stack, View view) {
+    private void goOn(ProtocolStack stack, View view) {
         local.sponsor.close();
         local.stackChange.forget();
         local.membership.restack(stack);
@@ -351,17 +356,17 @@ final class ForcedStackChange {
      * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself, which was not decided. It can't enter that
      * view and continue: then it stays in the one before, and blocks of members that joined later can't be applied.
      */
-    private int salvage(Salvage held) {
+    private int salvage(UndeliveredTail held) {
         long before = local.applier.lastIndex();
         boolean isSeeking = local.recovery.isSeeking();
         boolean follows = true;
-        for (Salvage.Entry entry : held.entries()) {
-            if (entry instanceof Salvage.Entered entered) {
+        for (UndeliveredTail.Entry entry : held.entries()) {
+            if (entry instanceof UndeliveredTail.Entered entered) {
                 follows &= isSeeking || entered.view().contains(local.self);
                 if (follows) {
                     local.applier.install(entered.view());
                 }
-            } else if (entry instanceof Salvage.Ordered ordered && local.applier.knows(ordered.block())) {
+            } else if (entry instanceof UndeliveredTail.Ordered ordered && local.applier.knows(ordered.block())) {
                 int next = ordered.block().level() == Delivery.ATOMIC ? 1 : 0;
                 // Members out of reach may have given receipts of the present epoch for other entries.
                 local.applier.deliver(ordered.block(), local.applier.lastIndex() + next, local.membership.epoch() + 1);

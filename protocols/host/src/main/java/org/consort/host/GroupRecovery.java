@@ -16,12 +16,12 @@ import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.RecoveryAnnouncement;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Salvage;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,7 +109,7 @@ final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /** What the log of this node has behind the entries that it could recover. */
-    Salvage salvage() {
+    UndeliveredTail salvage() {
         return last().machine().salvage();
     }
 
@@ -178,7 +178,7 @@ final class GroupRecovery implements RecoveringEpoch.Owner {
             for (int i = 0; i < found.size(); i++) {
                 goOn(found.get(i), i == found.size() - 1);
             }
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             local.finish(
                     End.FAILED,
                     "the records in " + local.storage.disk().where() + " are whole, but make no sense: "
@@ -199,7 +199,7 @@ final class GroupRecovery implements RecoveringEpoch.Owner {
         recovering.keeps(local.storage.reopen(found.files(), machine, isPresent));
         recoveringEpochs.add(recovering);
         found.files().replay(machine::recovered);
-        machine.resume(new Handover(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false), local.now());
+        machine.resume(new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false), local.now());
         if (!isPresent) {
             machine.stop().forEach(block -> block.slab().release());
         }
@@ -255,7 +255,7 @@ final class GroupRecovery implements RecoveringEpoch.Owner {
         RecoveryAnnouncement announcement = RecoveryAnnouncement.read(in);
         Member is = announcement.who();
         if (!is.id().equals(from)) {
-            throw new BadFrame("a recovery announcement of " + is.id() + " sent by " + from);
+            throw new BadFrameException("a recovery announcement of " + is.id() + " sent by " + from);
         }
         trigger.met(is, nowNanos);
         if (recoveringEpochs.isEmpty()) {
@@ -362,7 +362,7 @@ final class GroupRecovery implements RecoveringEpoch.Owner {
         recovering.runs(machine);
         local.storage.open(stack, machine, true).ifPresent(recovering::keeps);
         recoveringEpochs.add(recovering);
-        machine.resume(new Handover(epoch, view, local.applier.lastIndex() + 1, List.of(), false), nowNanos);
+        machine.resume(new EpochStart(epoch, view, local.applier.lastIndex() + 1, List.of(), false), nowNanos);
         recovering.returned(local.joiner.introduction(), local.now());
         nextSayNanos = nowNanos;
     }

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.log.Reassembler.Partial;
 import org.consort.host.models.StateMachines;
@@ -18,8 +18,8 @@ import org.consort.host.transfer.Spool;
 import org.consort.host.transfer.StreamFraming;
 import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.ViewCodec;
-import org.consort.spi.abstraction.Snapshot;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +49,7 @@ final class GroupSnapshot {
     record Head(
             long epoch,
             long lastIndex,
-            Stack stack,
+            ProtocolStack stack,
             View view,
             byte[] vote,
             byte[] duplicates,
@@ -139,7 +139,7 @@ final class GroupSnapshot {
 
     private byte[] head() {
         FrameWriter out = new FrameWriter().int8(VERSION).int64(head.epoch()).int64(head.lastIndex());
-        Stack stack = head.stack();
+        ProtocolStack stack = head.stack();
         out.text(stack.protocol()).text(stack.transport()).map(stack.settings());
         ViewCodec.write(out, head.view());
         out.bytes(head.vote()).bytes(head.duplicates());
@@ -185,7 +185,7 @@ final class GroupSnapshot {
             byte[] bytes = headPart.readNBytes(HEAD_LIMIT_BYTES);
             StreamFraming.skip(headPart);
             return readHead(Reader.of(bytes), in, new ArrayList<>());
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             throw new IOException("the snapshot makes no sense: " + e.getMessage(), e);
         }
     }
@@ -208,7 +208,7 @@ final class GroupSnapshot {
                 StreamFraming.skip(part);
             }
             return head;
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             throw new IOException("the snapshot makes no sense: " + e.getMessage(), e);
         }
     }
@@ -220,7 +220,7 @@ final class GroupSnapshot {
         }
         long epoch = head.getLong();
         long lastIndex = head.getLong();
-        Stack stack = new Stack(head.getText(), head.getText(), head.getTexts());
+        ProtocolStack stack = new ProtocolStack(head.getText(), head.getText(), head.getTexts());
         View view = ViewCodec.readView(head);
         byte[] vote = head.getBytes(HEAD_LIMIT_BYTES);
         byte[] duplicates = head.getBytes(HEAD_LIMIT_BYTES);

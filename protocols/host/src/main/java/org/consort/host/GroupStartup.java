@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.consort.GroupSettings;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.models.GroupModels;
 import org.consort.host.modules.ModuleRegistry;
@@ -50,9 +50,10 @@ final class GroupStartup {
     }
 
     /** The stack with which this node would found the group. */
-    static Stack stack(GroupContext host) {
+    static ProtocolStack stack(GroupContext host) {
         GroupSettings asked = host.asked();
-        return new Stack(asked.protocol(), host.path(), protocolSettings(asked).values());
+        return new ProtocolStack(
+                asked.protocol(), host.path(), protocolSettings(asked).values());
     }
 
     private static Settings protocolSettings(GroupSettings asked) {

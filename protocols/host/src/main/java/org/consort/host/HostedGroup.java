@@ -19,8 +19,8 @@ import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
 import org.consort.Outcome;
+import org.consort.ProtocolStack;
 import org.consort.Registration;
-import org.consort.Stack;
 import org.consort.StackOutcome;
 import org.consort.View;
 import org.consort.host.metrics.BlockedClock;
@@ -69,10 +69,12 @@ final class HostedGroup implements Group {
     private volatile @Nullable LocalMember local;
     private volatile @Nullable View view;
     private volatile long epoch;
-    private volatile Stack stack;
+    private volatile ProtocolStack stack;
     private volatile String transport;
     private final StackRequests stackRequests = new StackRequests(
-            this::why, task -> callbacks().execute(task), () -> callbacks().future());
+            this::stateDetail,
+            task -> callbacks().execute(task),
+            () -> callbacks().future());
     private volatile boolean leaving;
     private volatile List<String> seeds;
     final RecoveryNotes notes = new RecoveryNotes();
@@ -169,7 +171,7 @@ final class HostedGroup implements Group {
         }
     }
 
-    void entered(LocalMember begun, View first, Stack on) {
+    void entered(LocalMember begun, View first, ProtocolStack on) {
         epoch = begun.epochs.number();
         stack = on;
         view = first;
@@ -206,11 +208,11 @@ final class HostedGroup implements Group {
         view = same;
     }
 
-    void restacked(Stack on, long begun) {
+    void restacked(ProtocolStack on, long begun) {
         stack = on;
         epoch = begun;
         local().flatMap(of -> of.epochs.protocol()).ifPresent(runs -> statistics(runs.statistics()));
-        Stack shown = GroupSecurity.outer(on);
+        ProtocolStack shown = GroupSecurity.outer(on);
         callbacks().execute(() -> listeners.each(l -> l.onStack(shown, begun)));
     }
 
@@ -381,7 +383,7 @@ final class HostedGroup implements Group {
     }
 
     @Override
-    public String why() {
+    public String stateDetail() {
         return status.why();
     }
 
@@ -389,7 +391,7 @@ final class HostedGroup implements Group {
     public View view() {
         View installed = view;
         if (installed == null) {
-            throw new IllegalStateException("group " + name() + " has installed no view here yet: " + why());
+            throw new IllegalStateException("group " + name() + " has installed no view here yet: " + stateDetail());
         }
         return installed;
     }
@@ -400,17 +402,17 @@ final class HostedGroup implements Group {
     }
 
     @Override
-    public Stack stack() {
+    public ProtocolStack stack() {
         return GroupSecurity.outer(stack);
     }
 
     @Override
-    public CompletableFuture<StackOutcome> changeStack(Stack wanted) {
+    public CompletableFuture<StackOutcome> changeStack(ProtocolStack wanted) {
         return stackRequests.ask(wanted, () -> local, (of, outcome) -> of.stackChange.propose(wanted, outcome));
     }
 
     @Override
-    public CompletableFuture<StackOutcome> changeStack(Stack wanted, Force force) {
+    public CompletableFuture<StackOutcome> changeStack(ProtocolStack wanted, Force force) {
         Objects.requireNonNull(force, "force");
         return stackRequests.ask(wanted, () -> local, (of, outcome) -> of.forcedChange.begin(wanted, force, outcome));
     }
@@ -442,7 +444,7 @@ final class HostedGroup implements Group {
     }
 
     private CompletableFuture<Outcome> rejected() {
-        return CompletableFuture.completedFuture(new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, why()));
+        return CompletableFuture.completedFuture(new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, stateDetail()));
     }
 
     @Override
@@ -453,7 +455,7 @@ final class HostedGroup implements Group {
     }
 
     @Override
-    public <T> T abstraction(Class<T> type) {
+    public <T> T get(Class<T> type) {
         return type.cast(models.api(type).orElseThrow(() -> {
             List<String> carried =
                     models.apis().keySet().stream().map(Class::getName).toList();

@@ -37,7 +37,7 @@ final class JoinReminder {
 
     private void remind() {
         if (group.state() == Group.State.JOINING) {
-            out.println("Consort: this node is not in group '" + group.name() + "' yet: " + group.why()
+            out.println("Consort: this node is not in group '" + group.name() + "' yet: " + group.stateDetail()
                     + ". To see the log, add an SLF4J provider to the class path, for example slf4j-simple.");
             after(PAUSE_SECONDS);
         }

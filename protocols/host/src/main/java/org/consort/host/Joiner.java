@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Force;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.host.Seeds.Seed;
 import org.consort.host.Seeds.Status;
@@ -443,7 +443,7 @@ final class Joiner {
     }
 
     /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */
-    boolean forceRetained(Stack wanted, Force how, CompletableFuture<StackOutcome> outcome) {
+    boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<StackOutcome> outcome) {
         if (offers() == 0 || receiver != null || restoring) {
             return false;
         }

@@ -15,7 +15,7 @@ import org.consort.host.modules.StaticModuleRegistry;
 import org.consort.host.runtime.JvmEnvironment;
 import org.consort.host.runtime.PrivateDirectory;
 import org.consort.spi.NodeFactory;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.TransportFactory;
 
@@ -26,8 +26,8 @@ public final class JvmNodeFactory implements NodeFactory {
 
     @Override
     public Node start(NodeSettings settings) {
-        HostModules modules = new HostModules(
-                load(TransportFactory.class), load(ProtocolFactory.class), load(AbstractionFactory.class));
+        HostModules modules =
+                new HostModules(load(TransportFactory.class), load(ProtocolFactory.class), load(ModelFactory.class));
         String configured = System.getProperty(DATA_PROPERTY);
         Path directory = configured != null ? Path.of(configured) : temporaryDirectory();
         Path data = directory.resolve(settings.name());
@@ -42,7 +42,7 @@ public final class JvmNodeFactory implements NodeFactory {
     public static void check(GroupSettings group) {
         ModuleRegistry modules = new StaticModuleRegistry(
                 new NodeSettings("check", Map.of(), Map.of()),
-                new HostModules(List.of(), load(ProtocolFactory.class), load(AbstractionFactory.class)));
+                new HostModules(List.of(), load(ProtocolFactory.class), load(ModelFactory.class)));
         ProtocolFactory protocol = GroupStartup.protocol(group, modules);
         List<String> prefixes = new ArrayList<>(modules.protocolTypes());
         modules.abstractions().forEach(model -> prefixes.add(model.name()));

@@ -25,7 +25,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
@@ -149,7 +149,7 @@ final class JvmWarmup {
     void run() {
         try {
             for (WarmupMember member : warmupMembers) {
-                member.epochs.begin(stack, new Handover(1, view, view.index() + 1, List.of()), now);
+                member.epochs.begin(stack, new EpochStart(1, view, view.index() + 1, List.of()), now);
             }
             link();
             submit();

@@ -17,7 +17,7 @@ import org.consort.Outcome.Rejected;
 import org.consort.Receipt;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.wire.Entries;
-import org.consort.spi.abstraction.Abstraction;
+import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Protocol;
 
 /**
@@ -171,7 +171,7 @@ final class LinearizableReads {
             return;
         }
         Outcome upTo = new Outcome.Acknowledged(
-                new Receipt(local.epochs.number(), local.applier.lastIndex()), Abstraction.NOTHING);
+                new Receipt(local.epochs.number(), local.applier.lastIndex()), StateMachine.NOTHING);
         List<Ask> now = List.copyOf(ready);
         ready.clear();
         now.forEach(ask -> answer(ask, upTo));

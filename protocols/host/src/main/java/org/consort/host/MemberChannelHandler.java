@@ -18,11 +18,11 @@ import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
 import org.consort.host.wire.MemberReport;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,7 +104,7 @@ final class MemberChannelHandler implements ChannelHandler {
                 peer.heard();
             }
             if (length < FrameKind.HEADER) {
-                throw new BadFrame("a frame of " + length + " bytes");
+                throw new BadFrameException("a frame of " + length + " bytes");
             }
             if (slab.bytes().get(offset) == FrameKind.PROTOCOL) {
                 FrameOrigin frame = new FrameOrigin(from, slab.bytes().getInt(offset + 1), on);
@@ -112,7 +112,7 @@ final class MemberChannelHandler implements ChannelHandler {
             } else {
                 hostFrame(to, new From(from, on), new Reader(slab, offset, length), slab);
             }
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             host.counters().add(Count.FRAMES_BAD);
             LOG.debug("group={} from={} bad frame: {}", to.name(), from, e.getMessage());
         } catch (Exception | Error e) {
@@ -200,7 +200,7 @@ final class MemberChannelHandler implements ChannelHandler {
             case FrameKind.FORCE -> to.forcedChange.heard(peer, ForceFrame.read(in));
             case FrameKind.YIELD_ASK -> to.merge.asked(peer, Heartbeat.read(in), now);
             case FrameKind.YIELD_GRANT -> to.merge.granted(peer, in, now);
-            default -> throw new BadFrame("frames of kind " + kind + " are not known");
+            default -> throw new BadFrameException("frames of kind " + kind + " are not known");
         }
     }
 
@@ -280,7 +280,7 @@ final class MemberChannelHandler implements ChannelHandler {
     }
 
     @Override
-    public void crashed(MemberId peer, Evidence evidence) {
+    public void crashed(MemberId peer, CrashEvidence evidence) {
         LocalMember to = local;
         NetworkPath on = path;
         Peer known = to == null || to.phase() == LocalMember.Phase.OVER ? null : to.peers.find(peer);
@@ -290,14 +290,14 @@ final class MemberChannelHandler implements ChannelHandler {
         if (known == null || known.path != on) {
             return;
         }
-        if (known.away && evidence == Evidence.PORT_CLOSED) {
+        if (known.away && evidence == CrashEvidence.PORT_CLOSED) {
             LOG.info(
                     "group={} member={} has closed its port as announced",
                     host.asked().name(),
                     peer);
         } else if (!known.crashed) {
             LOG.info("group={} member={} crashed={}", host.asked().name(), peer, evidence);
-            with("the crash of ", peer, evidence == Evidence.PORT_CLOSED ? PeerLoss.PORT : PeerLoss.INCARNATION);
+            with("the crash of ", peer, evidence == CrashEvidence.PORT_CLOSED ? PeerLoss.PORT : PeerLoss.INCARNATION);
         }
     }
 
@@ -378,7 +378,7 @@ final class MemberChannelHandler implements ChannelHandler {
         try {
             event.to(to);
             to.dutyCycle.end();
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             host.counters().add(Count.FRAMES_BAD);
         } catch (Exception | Error e) {
             failed(to, what, e);

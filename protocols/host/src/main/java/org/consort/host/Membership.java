@@ -26,7 +26,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Reader;
@@ -70,13 +70,13 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
         this.validator = new StackValidator(host.modules());
         String configured = host.asked().protocol();
         this.transport = local.paths.main().transport;
-        this.stack = stackOf(new org.consort.Stack(
+        this.stack = stackOf(new org.consort.ProtocolStack(
                         configured, settings.under(configured).values()))
                 .orElse(new ResolvedStack(MissingProtocol.INSTANCE, settings, local.paths.main()));
     }
 
     /** The stack as it runs here, on the network path that this member is on. */
-    Optional<ResolvedStack> stackOf(org.consort.Stack named) {
+    Optional<ResolvedStack> stackOf(org.consort.ProtocolStack named) {
         return validator.stack(named, local.paths.main());
     }
 
@@ -86,7 +86,7 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
     }
 
     /** The same, as the log names it. */
-    org.consort.Stack published() {
+    org.consort.ProtocolStack published() {
         return stack.over(transport);
     }
 
@@ -101,12 +101,12 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
     }
 
     /** Why this member could not continue with another stack in a view; empty if it could. */
-    Optional<String> clash(org.consort.Stack wanted, View view) {
+    Optional<String> clash(org.consort.ProtocolStack wanted, View view) {
         return validator.clash(wanted, view, stack);
     }
 
     /** The same. Also creates the machine if this member could continue. */
-    Optional<String> prepare(org.consort.Stack wanted, View view) {
+    Optional<String> prepare(org.consort.ProtocolStack wanted, View view) {
         local.epochs.dropPrepared();
         Optional<String> clash = clash(wanted, view);
         if (clash.isPresent()) {
@@ -246,7 +246,7 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
         adoptedEpoch++;
     }
 
-    private Optional<String> run(org.consort.Stack on) {
+    private Optional<String> run(org.consort.ProtocolStack on) {
         transport = on.transport();
         Optional<ResolvedStack> adopted = stackOf(on);
         adopted.ifPresent(found -> stack = found);
@@ -307,7 +307,7 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
         local.becomesMember();
         local.peers.enter(view, local.now());
         local.peers.all().forEach(Peer::untold);
-        local.epochs.begin(stack, new Handover(epoch, view, view.index() + 1, List.of(), joins), local.now());
+        local.epochs.begin(stack, new EpochStart(epoch, view, view.index() + 1, List.of(), joins), local.now());
         local.crashReports.entered(view);
         local.submissions.open();
         local.reads.open();
@@ -325,7 +325,7 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
         }
         StackVote.Decision.Change made = change.orElseThrow();
         change = Optional.empty();
-        org.consort.Stack before = published();
+        org.consort.ProtocolStack before = published();
         long lastIndex = local.applier.lastIndex();
         Optional<NetworkPath> path = local.paths.at(made.stack().transport());
         if (path.isEmpty()) {
@@ -359,7 +359,7 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
     }
 
     /** Called after a forced change: this is the stack from now on, and it is not stalled yet. */
-    void restack(org.consort.Stack forced) {
+    void restack(org.consort.ProtocolStack forced) {
         run(forced).ifPresent(lost -> {
             throw new IllegalStateException(lost);
         });
@@ -374,7 +374,7 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
     }
 
     /** The stack that was prepared for the vote, if that can still be used: its bundle may be about to be removed. */
-    private ResolvedStack next(org.consort.Stack decided, NetworkPath path) {
+    private ResolvedStack next(org.consort.ProtocolStack decided, NetworkPath path) {
         if (local.epochs.prepared().filter(made -> made.path() == path).isEmpty()) {
             local.epochs.dropPrepared();
         }
@@ -532,7 +532,7 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
 
     /** The command that starts the group's present protocol anew. */
     String forceCommand() {
-        org.consort.Stack present = published();
+        org.consort.ProtocolStack present = published();
         StringBuilder words = new StringBuilder(present.protocol());
         new TreeMap<>(present.settings())
                 .forEach((key, value) ->

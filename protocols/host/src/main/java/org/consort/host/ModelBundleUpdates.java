@@ -13,8 +13,8 @@ import org.consort.View;
 import org.consort.host.models.ModelSlot;
 import org.consort.host.models.ModelStandIn;
 import org.consort.host.transfer.Spool;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,7 @@ final class ModelBundleUpdates {
         long index;
 
         @Nullable
-        Abstraction old;
+        StateMachine old;
 
         @Nullable
         View view;
@@ -146,7 +146,7 @@ final class ModelBundleUpdates {
         if (absence.old != null || absence.gone.isDone() || absences.get(absence.slot.number()) != absence) {
             return;
         }
-        Abstraction machine = machine(absence);
+        StateMachine machine = machine(absence);
         if (machine.isAwaited() && !absence.hurried) {
             local.host.environment().after(LOOK_NANOS, () -> local.execute(() -> look(absence)));
         } else {
@@ -154,11 +154,11 @@ final class ModelBundleUpdates {
         }
     }
 
-    private Abstraction machine(Absence absence) {
+    private StateMachine machine(Absence absence) {
         return local.applier.models().number(absence.slot.number()).machine();
     }
 
-    private void save(Absence absence, Abstraction machine) {
+    private void save(Absence absence, StateMachine machine) {
         Snapshot snapshot = machine.snapshot();
         ModelStandIn standIn =
                 new ModelStandIn(() -> local.execute(() -> eject(absence, "too much came for it meanwhile")));
@@ -199,7 +199,7 @@ final class ModelBundleUpdates {
     }
 
     private void stop(Absence absence) {
-        Abstraction old = absence.old;
+        StateMachine old = absence.old;
         if (old != null) {
             absence.old = null;
             old.stop();
@@ -220,7 +220,7 @@ final class ModelBundleUpdates {
         absence.back = Optional.of(back);
         ModelContext context = context(slot.number(), slot.target());
         context.refuse(Optional.of(absence.refusal()));
-        Abstraction machine = slot.model().orElseThrow().machine(context);
+        StateMachine machine = slot.model().orElseThrow().machine(context);
         local.host.executors().transfer().execute(() -> {
             Optional<String> failure = restore(machine, absence);
             local.execute(() -> {
@@ -233,7 +233,7 @@ final class ModelBundleUpdates {
         });
     }
 
-    private static Optional<String> restore(Abstraction machine, Absence absence) {
+    private static Optional<String> restore(StateMachine machine, Absence absence) {
         try (InputStream in = new BufferedInputStream(absence.state.open(), BUFFER_BYTES)) {
             machine.restore(in);
             return Optional.empty();
@@ -246,7 +246,7 @@ final class ModelBundleUpdates {
         }
     }
 
-    private void resume(Absence absence, Abstraction machine) {
+    private void resume(Absence absence, StateMachine machine) {
         ModelStandIn standIn = java.util.Objects.requireNonNull(absence.standIn);
         if (standIn.isFull()) {
             return;

@@ -10,11 +10,11 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.host.wire.Entries;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /** A state machine's access to the host, for one incarnation of the member. */
-final class ModelContext implements Context {
+final class ModelContext implements StateMachineContext {
 
     private final LocalMember local;
     private final int slot;

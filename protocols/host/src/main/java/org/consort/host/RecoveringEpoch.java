@@ -14,7 +14,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * An epoch from before a crash that is recovered from the log. Its machine continues under the identities from before the crash: outside,
  * processes have their current incarnations; inside, each is the member of its name. Group's thread.
  */
-final class RecoveringEpoch implements Sink {
+final class RecoveringEpoch implements ProtocolContext {
 
     private static final int PRESENT_LIMIT = 256;
 

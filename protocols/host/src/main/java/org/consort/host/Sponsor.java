@@ -76,7 +76,7 @@ final class Sponsor {
     /** A node asks to join. */
     void asked(MemberId from, NetworkPath path, JoinRequest request, long nowNanos) {
         if (!request.joiner().id().equals(from)) {
-            throw new org.consort.spi.protocol.BadFrame(
+            throw new org.consort.spi.protocol.BadFrameException(
                     from + " asks for " + request.joiner().id());
         }
         local.peers.lease(from, path, request.address(), nowNanos + leaseNanos);
@@ -107,7 +107,7 @@ final class Sponsor {
     private JoinResponse response(JoinRequest request, long nowNanos) {
         if (local.recovery.isReading() || local.recovery.hasLog()) {
             String why = "this node has the group's log and recovers the group: "
-                    + local.host.group().why();
+                    + local.host.group().stateDetail();
             return new JoinResponse(Verdict.WAIT, why, "", local.joiner.met(request.joiner()));
         }
         if (local.crashReports.isReading()) {
@@ -116,7 +116,7 @@ final class Sponsor {
         if (local.phase() != LocalMember.Phase.MEMBER) {
             return new JoinResponse(
                     local.joiner.founds() ? Verdict.FOUNDS : Verdict.NOT_IN,
-                    local.host.group().why(),
+                    local.host.group().stateDetail(),
                     "",
                     local.joiner.met(request.joiner()),
                     local.joiner.offers(),
@@ -162,7 +162,7 @@ final class Sponsor {
         if (!local.membership.stalled().isEmpty()) {
             return say(
                     Verdict.WAIT,
-                    "the group can't continue now: " + local.host.group().why());
+                    "the group can't continue now: " + local.host.group().stateDetail());
         }
         if (local.epochs.isEnding()) {
             // Between the entry that decided the change and the next epoch, the current state belongs to neither epoch.

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.View;
 import org.consort.host.epochs.StackVote;
@@ -18,7 +18,7 @@ import org.consort.host.security.SecurityLevel;
 import org.consort.host.wire.Entries;
 import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.StackEntry;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,12 +55,12 @@ final class StackChange {
     }
 
     /** A user of this node wants another stack. */
-    void propose(Stack wanted, CompletableFuture<StackOutcome> outcome) {
+    void propose(ProtocolStack wanted, CompletableFuture<StackOutcome> outcome) {
         if (local.phase() != LocalMember.Phase.MEMBER) {
             settle(
                     outcome,
                     new StackOutcome.Refused("this node is not in the group: "
-                            + local.host.group().why()));
+                            + local.host.group().stateDetail()));
             return;
         }
         String stopped = local.orderingWatchdog.trouble();
@@ -68,7 +68,7 @@ final class StackChange {
             settle(outcome, new StackOutcome.Refused("the group can't decide on a change: " + stopped));
             return;
         }
-        Stack stack = local.host.security().inner(wanted, local.paths.main().transport);
+        ProtocolStack stack = local.host.security().inner(wanted, local.paths.main().transport);
         Optional<String> clash = local.membership.clash(stack, local.view());
         if (clash.isPresent()) {
             settle(outcome, new StackOutcome.Refused(local.self.name() + " can't: " + clash.get()));
@@ -87,7 +87,7 @@ final class StackChange {
     void restart(CompletableFuture<StackOutcome> outcome) {
         long token = local.host.environment().random();
         own.put(token, outcome);
-        Stack present = local.membership.published();
+        ProtocolStack present = local.membership.published();
         submit(new StackEntry.Proposal(token, present, true)).thenAccept(result -> {
             if (!(result instanceof Outcome.Acknowledged)) {
                 local.execute(() -> conclude(token, new StackOutcome.Refused(String.valueOf(result))));
@@ -99,7 +99,7 @@ final class StackChange {
     void entry(Reader in, Member origin, long index) {
         try {
             take(StackEntry.read(in), origin, index);
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             // The same bytes are refused by the same rule at every member, so the replicas stay equal.
             local.host.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
         }

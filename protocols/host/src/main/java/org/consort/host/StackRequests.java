@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.host.security.SecurityLevel;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +40,13 @@ final class StackRequests {
 
     /** Asks the current member to change the stack to this one. */
     CompletableFuture<StackOutcome> ask(
-            Stack wanted, Now now, BiConsumer<LocalMember, CompletableFuture<StackOutcome>> request) {
+            ProtocolStack wanted, Now now, BiConsumer<LocalMember, CompletableFuture<StackOutcome>> request) {
         return flaw(wanted)
                 .map(flaw -> CompletableFuture.<StackOutcome>completedFuture(new StackOutcome.Refused(flaw)))
                 .orElseGet(() -> ask(now, request));
     }
 
-    private static Optional<String> flaw(Stack wanted) {
+    private static Optional<String> flaw(ProtocolStack wanted) {
         if (wanted.toString().length() > STACK_LIMIT) {
             return Optional.of("the stack and its settings have more than " + STACK_LIMIT + " characters");
         }

@@ -22,7 +22,7 @@ import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
         long snapshotBytes = in.getLong();
         in.atEnd();
         if (snapshotBytes <= 0) {
-            throw new BadFrame("a snapshot of " + snapshotBytes + " bytes");
+            throw new BadFrameException("a snapshot of " + snapshotBytes + " bytes");
         }
         heardNanos = local.now();
         if (stream == null) {
@@ -221,7 +221,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
             int entries = body.getInt();
             int length = body.remaining();
             if (entries <= 0 || entries > Block.LIMIT_ENTRIES) {
-                throw new BadFrame("a block of " + entries + " entries");
+                throw new BadFrameException("a block of " + entries + " entries");
             }
             Slab slab = Slab.of(body.slice());
             Optional<String> lost =
@@ -239,7 +239,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
                 local.membership.replay(view);
             }
         } else {
-            throw new BadFrame("a record of kind " + record.kind());
+            throw new BadFrameException("a record of kind " + record.kind());
         }
     }
 

@@ -69,7 +69,7 @@ final class Suspicions {
     void notice(Peer from, Reader in, long nowNanos) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES + Long.BYTES);
         if (count > NOTICE_LIMIT) {
-            throw new org.consort.spi.protocol.BadFrame("a notice of " + count + " suspects");
+            throw new org.consort.spi.protocol.BadFrameException("a notice of " + count + " suspects");
         }
         List<MemberId> suspects = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -105,7 +105,7 @@ class DiscoveryTest {
         Group a = cluster.start("a", "a:1");
         cluster.network.run(3_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.why().contains("dns:all:1: the name is not known"), a.why());
+        assertTrue(a.stateDetail().contains("dns:all:1: the name is not known"), a.stateDetail());
 
         cluster.network.names = (node, host) -> List.of("at-a");
         cluster.awaitTogether("a:1");
@@ -120,7 +120,10 @@ class DiscoveryTest {
         cluster.start("b", "b:1");
         cluster.network.run(3_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.why().contains("when 3 nodes have met") && a.why().contains("here are 2"), a.why());
+        assertTrue(
+                a.stateDetail().contains("when 3 nodes have met")
+                        && a.stateDetail().contains("here are 2"),
+                a.stateDetail());
     }
 
     @Test
@@ -131,7 +134,7 @@ class DiscoveryTest {
         Group a = cluster.start("a");
         Group b = cluster.start("b");
         cluster.network.run(1_000);
-        assertTrue(a.why().contains("there is no such file"), a.why());
+        assertTrue(a.stateDetail().contains("there is no such file"), a.stateDetail());
 
         Files.writeString(file, "\ufeff# who may be there\nat-a\n\nat-b # the other\n");
         cluster.awaitTogether("a", "b");
@@ -153,7 +156,7 @@ class DiscoveryTest {
                 cluster.network.after(random.nextLong(5_000 * TestNetwork.MILLI), () -> cluster.start(name));
             }
             cluster.network.run(5_000 + millis);
-            assertTrue(cluster.group("a").why().contains("at-gone: no answer"), cluster.standing());
+            assertTrue(cluster.group("a").stateDetail().contains("at-gone: no answer"), cluster.standing());
 
             Files.writeString(file, "at-a\nat-b\nat-c\n");
             long corrected = cluster.network.nowNanos();

@@ -81,7 +81,7 @@ class EjectionTest {
             long began = cluster.network.nowNanos();
             ejectSelf(cluster, "c");
             cluster.network.await("its end", () -> !cluster.group("c").self().equals(before));
-            String why = cluster.group("c").why();
+            String why = cluster.group("c").stateDetail();
             assertTrue(why.contains("ejected: planted"), why);
             assertEquals(i > 0, why.contains("again and again"), why);
             awaitBack(cluster, "c", before, "a", "b", "c");
@@ -104,7 +104,8 @@ class EjectionTest {
         assertEquals(before, cluster.group("a").self());
         assertEquals(Group.State.ACTIVE, cluster.group("a").state());
         assertTrue(
-                cluster.group("a").why().contains("planted"), cluster.group("a").why());
+                cluster.group("a").stateDetail().contains("planted"),
+                cluster.group("a").stateDetail());
         add(cluster, "a", "goes on");
     }
 

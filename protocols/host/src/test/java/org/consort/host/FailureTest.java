@@ -126,7 +126,8 @@ class FailureTest {
         cluster.network.cutBoth("at-c", "at-b");
         cluster.network.await("blocked", () -> cluster.group("c").state() == Group.State.BLOCKED);
         assertTrue(
-                cluster.group("c").why().contains("too few"), cluster.group("c").why());
+                cluster.group("c").stateDetail().contains("too few"),
+                cluster.group("c").stateDetail());
     }
 
     @Test
@@ -238,7 +239,8 @@ class FailureTest {
         assertInstanceOf(Outcome.Unknown.class, outcome.join());
         assertEquals(Group.State.LEFT, cluster.group("a").state());
         assertTrue(
-                cluster.group("a").why().contains("planted"), cluster.group("a").why());
+                cluster.group("a").stateDetail().contains("planted"),
+                cluster.group("a").stateDetail());
     }
 
     @Test
@@ -255,7 +257,9 @@ class FailureTest {
 
             cluster.submit(other, "alone");
             assertEquals(Group.State.LEFT, cluster.group(failing).state());
-            assertTrue(cluster.group(failing).why().matches(".*model .* has thrown .*planted.*"), cluster.standing());
+            assertTrue(
+                    cluster.group(failing).stateDetail().matches(".*model .* has thrown .*planted.*"),
+                    cluster.standing());
             assertTrue(
                     log.lines().anyMatch(line -> line.matches(".*CONSORT-H111.* member=" + failing + ".*planted")),
                     log);
@@ -332,7 +336,7 @@ class FailureTest {
 
         cluster.network.run(4_000);
 
-        assertTrue(c.why().contains("excluded too often"), c.why());
+        assertTrue(c.stateDetail().contains("excluded too often"), c.stateDetail());
         cluster.awaitTogether("a", "b", "c");
     }
 
@@ -350,6 +354,6 @@ class FailureTest {
         cluster.awaitTogether("a", "c");
 
         Group b = cluster.group("b");
-        cluster.network.await("an answer of c", () -> b.why().contains("'b' joined and left too often"));
+        cluster.network.await("an answer of c", () -> b.stateDetail().contains("'b' joined and left too often"));
     }
 }

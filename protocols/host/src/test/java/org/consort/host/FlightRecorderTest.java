@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import jdk.jfr.Recording;
 import org.consort.Group;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +38,7 @@ class FlightRecorderTest {
     private static void fly() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.startAll("a", "b", "c");
-        Stack narrow = Stack.of("sequencer").with("window", "2");
+        ProtocolStack narrow = ProtocolStack.of("sequencer").with("window", "2");
         CompletableFuture<StackOutcome> changed = cluster.group("a").changeStack(narrow);
         cluster.network.await("a change", changed::isDone);
         cluster.network.await(

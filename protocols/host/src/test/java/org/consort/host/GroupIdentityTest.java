@@ -125,7 +125,7 @@ class GroupIdentityTest {
         Group a = cluster.start("a");
         cluster.network.run(60_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.why().contains("this node was in the group with b, c"), a.why());
+        assertTrue(a.stateDetail().contains("this node was in the group with b, c"), a.stateDetail());
 
         cluster.network.heal();
         cluster.awaitTogether("a", "b", "c");
@@ -146,7 +146,7 @@ class GroupIdentityTest {
         Group a = cluster.start("a");
         cluster.network.run(10_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.why().contains("is in use by another process"), a.why());
+        assertTrue(a.stateDetail().contains("is in use by another process"), a.stateDetail());
 
         other.close();
         cluster.network.run(10_000);
@@ -188,7 +188,7 @@ class GroupIdentityTest {
         Group a = cluster.start("a");
         cluster.network.run(10_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.why().contains("can't read in which view"), a.why());
+        assertTrue(a.stateDetail().contains("can't read in which view"), a.stateDetail());
 
         cluster.network.heal();
         cluster.awaitTogether("a", "b");
@@ -227,12 +227,15 @@ class GroupIdentityTest {
         cluster.submit("a", "before");
         cluster.network.refuseBoth("at-b", "at-c");
         Group c = cluster.start("c");
-        cluster.network.await("c has the state", () -> c.why().contains("waiting for links with b"));
+        cluster.network.await("c has the state", () -> c.stateDetail().contains("waiting for links with b"));
 
         cluster.network.refuseBoth("at-a", "at-c");
         cluster.network.run(60_000);
         assertEquals(Group.State.JOINING, c.state());
-        assertTrue(c.why().contains("has retained the group's state") && c.why().contains("--force"), c.why());
+        assertTrue(
+                c.stateDetail().contains("has retained the group's state")
+                        && c.stateDetail().contains("--force"),
+                c.stateDetail());
 
         cluster.network.heal();
         cluster.awaitTogether("a", "b", "c");
@@ -282,7 +285,7 @@ class GroupIdentityTest {
             if (isEmpty) {
                 cluster.awaitTogether("a", "c");
             } else {
-                cluster.network.await("a warning", () -> c.why().contains("another group of this name"));
+                cluster.network.await("a warning", () -> c.stateDetail().contains("another group of this name"));
             }
         }
     }
@@ -304,7 +307,7 @@ class GroupIdentityTest {
         cluster.network.heal();
         cluster.network.run(40_000);
 
-        assertTrue(copy.why().contains("give each"), copy.why());
+        assertTrue(copy.stateDetail().contains("give each"), copy.stateDetail());
         assertEquals(b, cluster.group("b").self());
         cluster.awaitTogether("a", "b", "c");
     }
@@ -355,11 +358,13 @@ class GroupIdentityTest {
         cluster.network.heal();
         for (String name : List.of("a", "b")) {
             cluster.network.await(
-                    "a warning at " + name, () -> cluster.group(name).why().contains("another group of this name"));
+                    "a warning at " + name,
+                    () -> cluster.group(name).stateDetail().contains("another group of this name"));
             assertEquals(Group.State.ACTIVE, cluster.group(name).state());
         }
         cluster.kill("b");
-        cluster.network.await("no warning", () -> cluster.group("a").why().isEmpty());
+        cluster.network.await(
+                "no warning", () -> cluster.group("a").stateDetail().isEmpty());
     }
 
     /** Each node has a list of its own, in any order, itself first or missing. All lists have one seed in common. */
@@ -374,7 +379,7 @@ class GroupIdentityTest {
                 together++;
             } else {
                 for (Group group : cluster.groups.values()) {
-                    assertTrue(group.why().contains("give all nodes the same seeds"), cluster.standing());
+                    assertTrue(group.stateDetail().contains("give all nodes the same seeds"), cluster.standing());
                 }
             }
         }

@@ -16,19 +16,19 @@ import org.consort.Member;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /**
  * A state machine for tests: remembers every entry as text. An entry "vote" makes every member answer with its name, "eject c" makes them eject c,
  * and no joiner has room for "too much".
  */
-final class HistoryModel implements Abstraction {
+final class HistoryModel implements StateMachine {
 
     /** The API that users hold: the machine of the current incarnation, and those of earlier ones. */
     static final class NodeModel implements Model {
@@ -40,7 +40,7 @@ final class HistoryModel implements Abstraction {
         }
 
         @Override
-        public Abstraction machine(Context context) {
+        public StateMachine machine(StateMachineContext context) {
             if (!machines.stream().allMatch(m -> m.stopped)) {
                 throw new AssertionError("a machine is made while another is not stopped");
             }
@@ -53,7 +53,7 @@ final class HistoryModel implements Abstraction {
         }
     }
 
-    public static final class Factory implements AbstractionFactory {
+    public static final class Factory implements ModelFactory {
         @Override
         public String name() {
             return "history";
@@ -75,12 +75,12 @@ final class HistoryModel implements Abstraction {
     final Map<Long, Map<Integer, String>> tallies = new java.util.TreeMap<>();
     final List<Long> alarms = new ArrayList<>();
     final List<View> views = new ArrayList<>();
-    final Context context;
+    final StateMachineContext context;
     boolean stopped;
     /** Whether its state can't be written. */
     boolean isUnreadable;
 
-    HistoryModel(Context context) {
+    HistoryModel(StateMachineContext context) {
         this.context = context;
     }
 

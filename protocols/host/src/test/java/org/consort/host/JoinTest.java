@@ -71,7 +71,7 @@ class JoinTest {
         cluster.network.run(5_000);
 
         assertEquals(Group.State.JOINING, b.state());
-        assertTrue(b.why().contains("at-a: nobody there"), b.why());
+        assertTrue(b.stateDetail().contains("at-a: nobody there"), b.stateDetail());
         cluster.start("a");
         cluster.awaitTogether("a", "b");
     }
@@ -85,7 +85,7 @@ class JoinTest {
         cluster.network.run(5_000);
 
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.why().contains("found=always"), a.why());
+        assertTrue(a.stateDetail().contains("found=always"), a.stateDetail());
         cluster.network.heal();
         cluster.awaitTogether("a", "b");
     }
@@ -98,7 +98,7 @@ class JoinTest {
         cluster.network.run(10_000);
 
         assertEquals(Group.State.JOINING, impostor.state());
-        assertTrue(impostor.why().contains("name"), impostor.why());
+        assertTrue(impostor.stateDetail().contains("name"), impostor.stateDetail());
         assertEquals(2, cluster.group("a").view().size());
     }
 
@@ -136,7 +136,7 @@ class JoinTest {
 
         assertTrue(b.joined().isCompletedExceptionally());
         assertEquals(Group.State.LEFT, b.state());
-        assertTrue(b.why().contains("-Xmx"), b.why());
+        assertTrue(b.stateDetail().contains("-Xmx"), b.stateDetail());
         cluster.awaitTogether("a");
     }
 
@@ -146,14 +146,14 @@ class JoinTest {
         cluster.startAll("a");
         cluster.history("a").isUnreadable = true;
         Group b = cluster.start("b");
-        cluster.network.await("a reason", () -> b.why().contains("the history can't be read"));
+        cluster.network.await("a reason", () -> b.stateDetail().contains("the history can't be read"));
         Group a = cluster.group("a");
         assertEquals(Group.State.ACTIVE, a.state());
-        assertTrue(a.why().contains("can't give the group's state to joiners"), a.why());
+        assertTrue(a.stateDetail().contains("can't give the group's state to joiners"), a.stateDetail());
 
         cluster.history("a").isUnreadable = false;
         cluster.awaitTogether("a", "b");
-        assertEquals("", a.why());
+        assertEquals("", a.stateDetail());
     }
 
     @Test
@@ -166,7 +166,8 @@ class JoinTest {
         }
         cluster.network.run(1_000);
         cluster.start("c");
-        cluster.network.await("a transfer", () -> cluster.group("c").why().contains("lets this node in"));
+        cluster.network.await(
+                "a transfer", () -> cluster.group("c").stateDetail().contains("lets this node in"));
         cluster.kill("a");
         cluster.awaitTogether("b", "c");
 
@@ -179,7 +180,8 @@ class JoinTest {
         cluster.startAll("a", "b");
         cluster.network.cut("at-c", "at-b");
         cluster.start("c");
-        cluster.network.await("a restored state", () -> cluster.group("c").why().contains("waiting for links with b"));
+        cluster.network.await(
+                "a restored state", () -> cluster.group("c").stateDetail().contains("waiting for links with b"));
         // The sponsor hears nothing of the joiner, which hears the sponsor all the time.
         cluster.network.cut("at-c", "at-a");
         cluster.network.run(7_000);
@@ -196,7 +198,8 @@ class JoinTest {
         cluster.network.cut("at-c", "at-b");
         cluster.settings = cluster.settings.with("found", "always");
         cluster.start("c");
-        cluster.network.await("a restored state", () -> cluster.group("c").why().contains("waiting for links with b"));
+        cluster.network.await(
+                "a restored state", () -> cluster.group("c").stateDetail().contains("waiting for links with b"));
         List.of("a", "b").forEach(cluster::kill);
         cluster.awaitTogether("c");
         assertEquals(List.of("old"), cluster.history("c").entries);
@@ -303,12 +306,12 @@ class JoinTest {
 
         Group c = cluster.start("c");
         cluster.network.run(10_000);
-        assertTrue(c.why().contains("makes no progress"), c.why());
-        String other = c.why().contains("from " + cluster.group("a").self()) ? "b" : "a";
+        assertTrue(c.stateDetail().contains("makes no progress"), c.stateDetail());
+        String other = c.stateDetail().contains("from " + cluster.group("a").self()) ? "b" : "a";
         cluster.network.letGo(other + "/consort-orders-transfer");
         cluster.network.run(25_000);
 
-        assertEquals(Group.State.ACTIVE, c.state(), c.why());
+        assertEquals(Group.State.ACTIVE, c.state(), c.stateDetail());
         assertEquals(List.of("before"), cluster.history("c").entries);
     }
 
@@ -321,7 +324,7 @@ class JoinTest {
 
         Group b = cluster.start("b");
         cluster.network.run(45_000);
-        assertTrue(b.why().contains("restarts after 64 s"), b.why());
+        assertTrue(b.stateDetail().contains("restarts after 64 s"), b.stateDetail());
         cluster.network.letGo("a/consort-orders-transfer");
 
         cluster.awaitTogether("a", "b");

@@ -9,8 +9,8 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.junit.jupiter.api.Test;
 
 class JvmWarmupTest {
@@ -28,7 +28,7 @@ class JvmWarmupTest {
         public void validate(Settings settings, View view) {}
 
         @Override
-        public Protocol create(Settings settings, MemberId self, Sink sink) {
+        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
             made.add(self);
             return new Sequencer.Factory().create(settings, self, sink);
         }
@@ -54,7 +54,7 @@ class JvmWarmupTest {
             public void validate(Settings settings, View view) {}
 
             @Override
-            public Protocol create(Settings settings, MemberId self, Sink sink) {
+            public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
                 throw new IllegalStateException("planted");
             }
         };

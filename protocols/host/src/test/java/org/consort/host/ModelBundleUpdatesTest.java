@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.Test;
 
 /** A model's bundle is updated while its group runs. */
@@ -27,7 +27,7 @@ class ModelBundleUpdatesTest {
     }
 
     private boolean bring(String name) {
-        AbstractionFactory next = new HistoryModel.Factory();
+        ModelFactory next = new HistoryModel.Factory();
         cluster.modules.get(name).models.add(next);
         return cluster.replaced(ConsortNode.comes(cluster.group(name), next));
     }
@@ -110,7 +110,7 @@ class ModelBundleUpdatesTest {
         cluster.awaitTogether("a");
         assertTrue(take("a"));
         Group joiner = cluster.start("b");
-        cluster.network.await("a reason", () -> joiner.why().contains("'history' is being replaced"));
+        cluster.network.await("a reason", () -> joiner.stateDetail().contains("'history' is being replaced"));
 
         assertTrue(bring("a"));
 
@@ -125,7 +125,8 @@ class ModelBundleUpdatesTest {
         assertTrue(take("b"));
         cluster.awaitTogether("a", "c");
         cluster.network.await(
-                "the reason", () -> cluster.group("b").why().contains("away for more than replace.limit.ms=3000"));
+                "the reason",
+                () -> cluster.group("b").stateDetail().contains("away for more than replace.limit.ms=3000"));
         cluster.history("a").add("without b");
 
         assertTrue(bring("b"));

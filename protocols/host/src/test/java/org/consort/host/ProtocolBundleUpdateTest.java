@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ class ProtocolBundleUpdateTest {
                 selves, List.of(cluster.group("a").self(), cluster.group("b").self()));
         assertEquals(3, cluster.group("c").view().number(), "somebody left the view");
         assertEquals("0", cluster.group("c").statistics().get("suspicions"));
-        assertEquals("", cluster.group("b").why());
+        assertEquals("", cluster.group("b").stateDetail());
     }
 
     @Test
@@ -95,7 +95,8 @@ class ProtocolBundleUpdateTest {
         // The other one is one of two, and continues nevertheless: it was told that this member has ended.
         cluster.awaitTogether("a");
         cluster.network.await(
-                "the reason", () -> cluster.group("b").why().contains("away for more than replace.limit.ms=3000"));
+                "the reason",
+                () -> cluster.group("b").stateDetail().contains("away for more than replace.limit.ms=3000"));
         cluster.history("a").add("without b");
         assertTrue(bring("b"));
 
@@ -124,7 +125,7 @@ class ProtocolBundleUpdateTest {
         assertTrue(bring("b"));
 
         CompletableFuture<StackOutcome> changed =
-                cluster.group("b").changeStack(Stack.of("sequencer").with("window", "3"));
+                cluster.group("b").changeStack(ProtocolStack.of("sequencer").with("window", "3"));
         cluster.network.await("an outcome", changed::isDone);
 
         assertInstanceOf(StackOutcome.Changed.class, changed.join());
@@ -136,7 +137,7 @@ class ProtocolBundleUpdateTest {
     void a_protocol_that_vanishes_between_the_vote_for_it_and_its_epoch_is_waited_for() {
         cluster.startAll("a", "b");
         CompletableFuture<StackOutcome> changed =
-                cluster.group("a").changeStack(Stack.of("sequencer").with("window", "3"));
+                cluster.group("a").changeStack(ProtocolStack.of("sequencer").with("window", "3"));
         LocalMember local = ((HostedGroup) cluster.group("b")).local().orElseThrow();
         cluster.network.await("b's vote", () -> local.epochs.prepared().isPresent());
         assertFalse(changed.isDone());

@@ -20,20 +20,20 @@ class RejoinTest {
     void a_model_is_there_at_once_and_stays_the_same_through_incarnations_and_after_the_last() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         Group c = cluster.start("c");
-        HistoryModel.NodeModel held = c.abstraction(HistoryModel.NodeModel.class);
+        HistoryModel.NodeModel held = c.get(HistoryModel.NodeModel.class);
         assertTrue(held.machines.isEmpty(), "no incarnation has started");
         cluster.start("a");
         cluster.start("b");
         cluster.awaitTogether("a", "b", "c");
 
         exclude(cluster, "c");
-        assertSame(held, c.abstraction(HistoryModel.NodeModel.class));
+        assertSame(held, c.get(HistoryModel.NodeModel.class));
         assertTrue(held.machines.get(0).stopped);
         assertEquals(2, held.machines.size());
 
         CompletableFuture<Void> left = c.leave();
         cluster.network.await("gone", left::isDone);
-        assertSame(held, c.abstraction(HistoryModel.NodeModel.class));
+        assertSame(held, c.get(HistoryModel.NodeModel.class));
         assertTrue(held.now().stopped);
         assertRejected(held.now().add("after the last incarnation").join());
     }

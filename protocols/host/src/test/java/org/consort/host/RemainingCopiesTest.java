@@ -111,7 +111,7 @@ class RemainingCopiesTest {
             ask("b", 1, copies.round(), ALL);
             retained = 0;
             ask("c", 1, copies.round(), ALL);
-            return a.why().contains("has retained newer state");
+            return a.stateDetail().contains("has retained newer state");
         });
         cluster.network.run(1_000);
 

@@ -27,10 +27,10 @@ class RetainedStateTest {
         cluster.startAll("a");
         cluster.submit("a", "before");
         Group b = cluster.start("b");
-        cluster.network.await("b has the state", () -> b.why().contains("waiting for the view"));
+        cluster.network.await("b has the state", () -> b.stateDetail().contains("waiting for the view"));
         cluster.network.reporters.forget("a");
         cluster.kill("a");
-        cluster.network.await("b looks for others", () -> b.why().contains("--force"));
+        cluster.network.await("b looks for others", () -> b.stateDetail().contains("--force"));
         assertTrue(((HostedGroup) b).hasLastCopy());
 
         CompletableFuture<StackOutcome> outcome = b.changeStack(b.stack(), Force.IF_WEDGED);
@@ -80,7 +80,7 @@ class RetainedStateTest {
     void a_member_that_continued_with_retained_state_saves_all_of_it_when_it_yields() throws IOException {
         TestCluster cluster = withStateRetainedAtC();
         Group c = cluster.group("c");
-        cluster.network.await("c looks for others", () -> c.why().contains("--force"));
+        cluster.network.await("c looks for others", () -> c.stateDetail().contains("--force"));
         force(cluster, "c", Force.IF_WEDGED);
         cluster.submit("c", "later");
         List<Path> files = cluster.divergenceFiles("c");
@@ -116,7 +116,7 @@ class RetainedStateTest {
     void a_node_that_joins_again_reports_that_it_has_retained_the_state() {
         TestCluster cluster = withStateRetainedAtC();
         HostedGroup c = (HostedGroup) cluster.group("c");
-        cluster.network.await("c has read its last view", () -> c.why().contains("--force"));
+        cluster.network.await("c has read its last view", () -> c.stateDetail().contains("--force"));
 
         assertEquals(
                 List.of(true),
@@ -132,14 +132,14 @@ class RetainedStateTest {
         cluster.network.reporters.forget("b");
         cluster.kill("b");
         Group a = cluster.group("a");
-        cluster.network.await("advice", () -> a.why().contains("--force"));
+        cluster.network.await("advice", () -> a.stateDetail().contains("--force"));
 
         cluster.network.changeSecret("at-b");
         Group b = cluster.start("b");
-        cluster.network.await("the denial", () -> a.why().contains("denies this one"));
-        assertTrue(a.why().contains("'security'") && !a.why().contains("--force"), a.why());
-        cluster.network.await("advice", () -> b.why().contains("secrets"));
-        assertFalse(b.why().contains("found=always"), b.why());
+        cluster.network.await("the denial", () -> a.stateDetail().contains("denies this one"));
+        assertTrue(a.stateDetail().contains("'security'") && !a.stateDetail().contains("--force"), a.stateDetail());
+        cluster.network.await("advice", () -> b.stateDetail().contains("secrets"));
+        assertFalse(b.stateDetail().contains("found=always"), b.stateDetail());
     }
 
     /** Only c has retained the entry "kept"; d is cut off and lacks it; a and b are dead. */

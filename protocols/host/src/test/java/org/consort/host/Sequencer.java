@@ -15,13 +15,13 @@ import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Sink;
 import org.consort.spi.transport.Channel.Offer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ public final class Sequencer implements Protocol {
         }
 
         @Override
-        public Protocol create(Settings settings, MemberId self, Sink sink) {
+        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
             return new Sequencer(
                     self,
                     sink,
@@ -63,7 +63,7 @@ public final class Sequencer implements Protocol {
     }
 
     private final MemberId self;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private final int window;
     /** Index after which it orders nothing, as if it had a bug. */
     private final long stopsAfter;
@@ -82,7 +82,7 @@ public final class Sequencer implements Protocol {
     private boolean stopped;
     private boolean out;
 
-    Sequencer(MemberId self, Sink sink, int window, long stopsAfter) {
+    Sequencer(MemberId self, ProtocolContext sink, int window, long stopsAfter) {
         this.self = self;
         this.sequencerView = new SequencerView(self);
         this.sink = sink;
@@ -91,7 +91,7 @@ public final class Sequencer implements Protocol {
     }
 
     @Override
-    public void start(Handover handover, long nowNanos) {
+    public void start(EpochStart handover, long nowNanos) {
         view = handover.view();
         nextIndex = handover.nextIndex();
         handover.pending().forEach(this::submit);
@@ -162,7 +162,7 @@ public final class Sequencer implements Protocol {
                 sequencerView.joining(ViewCodec.readMember(in));
             }
             case LEAVE -> sequencerView.leaving(from);
-            default -> throw new BadFrame("kind " + slab.bytes().get(offset));
+            default -> throw new BadFrameException("kind " + slab.bytes().get(offset));
         }
         change();
     }

@@ -13,13 +13,13 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Changes the stack of running groups. */
 class StackChangeTest {
 
-    private static final Stack NARROW =
-            Stack.of("sequencer").over("test").with("window", "2").secured("none");
+    private static final ProtocolStack NARROW =
+            ProtocolStack.of("sequencer").over("test").with("window", "2").secured("none");
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 
@@ -43,12 +43,12 @@ class StackChangeTest {
         }
 
         @Override
-        public Protocol create(Settings settings, MemberId self, Sink sink) {
+        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
             return new Sequencer.Factory().create(new Settings("other", java.util.Map.of()), self, sink);
         }
     }
 
-    private StackOutcome change(String at, Stack stack) {
+    private StackOutcome change(String at, ProtocolStack stack) {
         CompletableFuture<StackOutcome> outcome = cluster.group(at).changeStack(stack);
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
@@ -68,7 +68,8 @@ class StackChangeTest {
             String at = String.valueOf((char) ('a' + i % 3));
             outcomes.add(cluster.history(at).add(at + i));
             if (i % 200 == 100) {
-                changes.add(cluster.group(at).changeStack(Stack.of("sequencer").with("window", String.valueOf(2 + i))));
+                changes.add(cluster.group(at)
+                        .changeStack(ProtocolStack.of("sequencer").with("window", String.valueOf(2 + i))));
             }
             cluster.network.run(1);
         }
@@ -113,7 +114,7 @@ class StackChangeTest {
         List<String> heard = new ArrayList<>();
         cluster.group("b").listen(new GroupListener() {
             @Override
-            public void onStack(Stack stack, long epoch) {
+            public void onStack(ProtocolStack stack, long epoch) {
                 heard.add(stack + " from " + epoch);
             }
         });
@@ -145,11 +146,12 @@ class StackChangeTest {
         cluster.protocols = List.of(new Sequencer.Factory(), new Other("other"));
         cluster.start("b");
         cluster.awaitTogether("a", "b");
-        StackOutcome.Refused refused = assertInstanceOf(StackOutcome.Refused.class, change("b", Stack.of("other")));
+        StackOutcome.Refused refused =
+                assertInstanceOf(StackOutcome.Refused.class, change("b", ProtocolStack.of("other")));
         assertTrue(refused.why().startsWith("a can't: it has no protocol 'other', only [sequencer]"), refused.why());
         assertEquals(1, cluster.group("a").epoch());
         assertEquals(
-                Stack.of("sequencer").over("test").secured("none"),
+                ProtocolStack.of("sequencer").over("test").secured("none"),
                 cluster.group("b").stack());
         cluster.network.await("an entry", cluster.history("a").add("goes on")::isDone);
     }
@@ -157,10 +159,11 @@ class StackChangeTest {
     @Test
     void what_cannot_work_is_refused_where_it_is_asked_for() {
         cluster.startAll("a");
-        assertTrue(change("a", Stack.of("ring")).toString().contains("no protocol 'ring'"));
-        assertTrue(
-                change("a", Stack.of("sequencer").with("windw", "3")).toString().contains("nearest known: 'window'"));
-        assertTrue(change("a", Stack.of("sequencer")).toString().contains("already"));
+        assertTrue(change("a", ProtocolStack.of("ring")).toString().contains("no protocol 'ring'"));
+        assertTrue(change("a", ProtocolStack.of("sequencer").with("windw", "3"))
+                .toString()
+                .contains("nearest known: 'window'"));
+        assertTrue(change("a", ProtocolStack.of("sequencer")).toString().contains("already"));
     }
 
     @Test
@@ -169,7 +172,7 @@ class StackChangeTest {
         cluster.startAll("a", "b");
         cluster.transport("b").pause();
         CompletableFuture<StackOutcome> outcome =
-                cluster.group("a").changeStack(Stack.of("other").with("most", "2"));
+                cluster.group("a").changeStack(ProtocolStack.of("other").with("most", "2"));
         cluster.start("c");
         cluster.network.run(50);
         cluster.transport("b").resume();
@@ -180,7 +183,7 @@ class StackChangeTest {
             assertEquals(1, cluster.group("c").epoch());
         } else {
             cluster.network.await(
-                    "c is told why", () -> cluster.group("c").why().contains("too many members"));
+                    "c is told why", () -> cluster.group("c").stateDetail().contains("too many members"));
         }
     }
 
@@ -193,7 +196,8 @@ class StackChangeTest {
         assertEquals(2, c.epoch());
         assertEquals(NARROW, c.stack());
         assertInstanceOf(
-                StackOutcome.Changed.class, change("c", Stack.of("sequencer").with("window", "9")));
+                StackOutcome.Changed.class,
+                change("c", ProtocolStack.of("sequencer").with("window", "9")));
         awaitEpoch(3);
     }
 
@@ -203,7 +207,8 @@ class StackChangeTest {
     void a_protocol_that_orders_nothing_any_more_is_reported_and_can_be_forced_out(String forcedAt) {
         cluster.startAll("a", "b", "c");
         assertInstanceOf(
-                StackOutcome.Changed.class, change("a", Stack.of("sequencer").with("stops.after", "40")));
+                StackOutcome.Changed.class,
+                change("a", ProtocolStack.of("sequencer").with("stops.after", "40")));
         Group c = cluster.group("c");
         cluster.network.run(1_000);
         cluster.submit("c", "one");
@@ -215,9 +220,9 @@ class StackChangeTest {
         cluster.network.await("a report", () -> c.state() == Group.State.BLOCKED);
 
         assertTrue(
-                c.why().contains("protocol 'sequencer' may have failed")
-                        && c.why().contains("--force"),
-                c.why());
+                c.stateDetail().contains("protocol 'sequencer' may have failed")
+                        && c.stateDetail().contains("--force"),
+                c.stateDetail());
         cluster.network.await("an outcome", hangs::isDone);
         assertInstanceOf(StackOutcome.Unknown.class, hangs.join());
         assertInstanceOf(StackOutcome.Refused.class, change("c", NARROW));

@@ -122,7 +122,7 @@ final class TestCluster {
                 .append('=')
                 .append(g.state())
                 .append(' ')
-                .append(g.why())
+                .append(g.stateDetail())
                 .append(g.state() == Group.State.JOINING ? "" : g.view())
                 .append(' '));
         return all.toString();
@@ -133,7 +133,7 @@ final class TestCluster {
     }
 
     HistoryModel history(String name) {
-        return group(name).abstraction(HistoryModel.NodeModel.class).now();
+        return group(name).get(HistoryModel.NodeModel.class).now();
     }
 
     TestTransport transport(String name) {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.consort.host.modules.ModuleRegistry;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
@@ -12,10 +12,10 @@ import org.consort.spi.transport.Transport;
 final class TestModules implements ModuleRegistry {
 
     final List<ProtocolFactory> protocols;
-    final List<AbstractionFactory> models;
+    final List<ModelFactory> models;
     final Map<String, Transport> transports;
 
-    TestModules(Map<String, Transport> transports, List<ProtocolFactory> protocols, List<AbstractionFactory> models) {
+    TestModules(Map<String, Transport> transports, List<ProtocolFactory> protocols, List<ModelFactory> models) {
         this.transports = transports;
         this.protocols = new ArrayList<>(protocols);
         this.models = new ArrayList<>(models);
@@ -42,7 +42,7 @@ final class TestModules implements ModuleRegistry {
     }
 
     @Override
-    public List<AbstractionFactory> abstractions() {
+    public List<ModelFactory> abstractions() {
         return models;
     }
 

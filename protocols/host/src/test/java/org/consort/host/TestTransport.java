@@ -14,7 +14,7 @@ import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelHandler.Refusal;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
 import org.consort.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
@@ -238,7 +238,7 @@ final class TestTransport implements Transport {
                 if (link.stood && target == null || succeeded && !link.succeeded) {
                     link.stood = false;
                     link.succeeded = succeeded;
-                    Evidence proof = target == null ? Evidence.PORT_CLOSED : Evidence.NEW_INCARNATION;
+                    CrashEvidence proof = target == null ? CrashEvidence.PORT_CLOSED : CrashEvidence.NEW_INCARNATION;
                     now(() -> handler.crashed(peer, proof));
                 }
                 redial(peer, link);

@@ -75,7 +75,8 @@ class TransportBundleUpdateTest {
 
         cluster.awaitTogether("a", "c");
         cluster.network.await(
-                "the reason", () -> cluster.group("b").why().contains("away for more than replace.limit.ms=3000"));
+                "the reason",
+                () -> cluster.group("b").stateDetail().contains("away for more than replace.limit.ms=3000"));
         assertTrue(bring("b"));
 
         cluster.awaitTogether("a", "b", "c");

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,8 +19,10 @@ import org.junit.jupiter.api.Test;
 /** Moves running groups from one transport to another. */
 class TransportMigrationTest {
 
-    private static final Stack OTHER = Stack.of("sequencer").over("other").secured("none");
-    private static final Stack FIRST = Stack.of("sequencer").over("test").secured("none");
+    private static final ProtocolStack OTHER =
+            ProtocolStack.of("sequencer").over("other").secured("none");
+    private static final ProtocolStack FIRST =
+            ProtocolStack.of("sequencer").over("test").secured("none");
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 
@@ -29,7 +31,7 @@ class TransportMigrationTest {
         cluster.transports = List.of("test", "other");
     }
 
-    private StackOutcome change(String at, Stack stack) {
+    private StackOutcome change(String at, ProtocolStack stack) {
         CompletableFuture<StackOutcome> outcome = cluster.group(at).changeStack(stack);
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
@@ -183,7 +185,7 @@ class TransportMigrationTest {
         cluster.transport("c").close();
         cluster.network.run(3000);
         assertEquals(3, cluster.group("a").view().size());
-        assertFalse(cluster.group("a").why().contains("crash"));
+        assertFalse(cluster.group("a").stateDetail().contains("crash"));
     }
 
     @Test
@@ -243,7 +245,7 @@ class TransportMigrationTest {
         Group c = cluster.start("c");
         cluster.network.await(
                 "the reason",
-                () -> c.why().contains("the group runs on transport 'other', which this node does not have"));
+                () -> c.stateDetail().contains("the group runs on transport 'other', which this node does not have"));
         assertEquals(Group.State.JOINING, c.state());
     }
 

@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Sink;
 
 /**
  * The message with which a leader replicates its log: the entries after a position, and the progress of the group.
@@ -30,7 +30,7 @@ record AppendEntries(
         long[] terms,
         EntryContent[] contents) {
 
-    private static final int FRAME_BYTES = Sink.FRAME_LIMIT_BYTES - 1024;
+    private static final int FRAME_BYTES = ProtocolContext.FRAME_LIMIT_BYTES - 1024;
     private static final int ENTRIES_LIMIT = 1 << 12;
 
     /**

@@ -4,7 +4,7 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Gate;
+import org.consort.spi.protocol.GatedContext;
 
 /** Delivers committed entries in order, and broadcast blocks as soon as they are seen. */
 final class CommitDelivery {
@@ -17,7 +17,7 @@ final class CommitDelivery {
     private final RaftLog log;
     private final DurableState durable;
     private final MemberStatus status;
-    private final Gate sink;
+    private final GatedContext sink;
     private final SequenceNumbers broadcast = new SequenceNumbers();
     private final PendingBlocks pending;
     private final boolean resumed;
@@ -96,10 +96,10 @@ final class CommitDelivery {
         }
     }
 
-    /** Delivers a block if its level is {@code BROADCAST} and it is seen for the first time. */
+    /** Delivers a block if its level is {@code BEST_EFFORT} and it is seen for the first time. */
     void sight(long number, Block block) {
         int origin = block.origin();
-        boolean isFirst = !resumed && block.level() == Delivery.BROADCAST && number > broadcast.of(origin);
+        boolean isFirst = !resumed && block.level() == Delivery.BEST_EFFORT && number > broadcast.of(origin);
         if (isFirst && origin < view.nextOrdinal()) {
             broadcast.set(origin, number);
             sink.deliver(block, nextIndex - 1);

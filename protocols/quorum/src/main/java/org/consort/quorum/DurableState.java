@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Gate;
+import org.consort.spi.protocol.GatedContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ final class DurableState {
         }
     }
 
-    private final Gate sink;
+    private final GatedContext sink;
     private final boolean durable;
     private final Frame record = new Frame();
     private final Deque<Due> due = new ArrayDeque<>();
@@ -45,7 +45,7 @@ final class DurableState {
     private boolean dirty;
     private String trouble = "";
 
-    DurableState(Gate sink, boolean durable) {
+    DurableState(GatedContext sink, boolean durable) {
         this.sink = sink;
         this.durable = durable;
     }

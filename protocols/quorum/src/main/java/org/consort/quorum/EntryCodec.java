@@ -6,7 +6,7 @@ import org.consort.Member;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 
 /** Writes and reads log entries. */
@@ -53,7 +53,7 @@ final class EntryCodec {
             case MessageKind.ENTRY_VIEW -> new EntryContent.ViewEntry(readView(in, like));
             case MessageKind.ENTRY_LAST -> new EntryContent.EpochEnd(readView(in, like));
             case MessageKind.ENTRY_CONFIG -> new EntryContent.ConfigurationEntry(VoterConfiguration.read(in));
-            default -> throw new org.consort.spi.protocol.BadFrame("no such kind of entry: " + kind);
+            default -> throw new org.consort.spi.protocol.BadFrameException("no such kind of entry: " + kind);
         };
     }
 
@@ -80,13 +80,13 @@ final class EntryCodec {
 
     private static void writeView(Frame frame, View view) {
         frame.putLong(view.number()).putInt(view.nextOrdinal());
-        Members.write(frame, view.members());
+        MemberCodec.write(frame, view.members());
     }
 
     private static View readView(Reader in, View like) {
         long number = in.getCounter();
         int nextOrdinal = in.getOrdinal();
-        List<Member> members = Members.readAll(in, VoterConfiguration.VOTER_LIMIT);
+        List<Member> members = MemberCodec.readAll(in, VoterConfiguration.VOTER_LIMIT);
         in.check(!members.isEmpty(), "a view without members");
         for (int rank = 1; rank < members.size(); rank++) {
             in.check(members.get(rank).ordinal() > members.get(rank - 1).ordinal(), "members out of order");

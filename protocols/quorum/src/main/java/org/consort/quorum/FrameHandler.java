@@ -5,8 +5,8 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrame;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.BadFrameException;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ final class FrameHandler {
             case MessageKind.GONE -> gone(in);
             case MessageKind.READ -> read(from, of, in);
             case MessageKind.READABLE -> readable(in);
-            default -> throw new BadFrame("no such kind of frame: " + kind);
+            default -> throw new BadFrameException("no such kind of frame: " + kind);
         }
     }
 
@@ -169,7 +169,7 @@ final class FrameHandler {
     }
 
     private void admit(MemberId from, Reader in, long nowNanos) {
-        Member joiner = Members.read(in);
+        Member joiner = MemberCodec.read(in);
         in.atEnd();
         if (term.isLeading() && machine.log.view().contains(from)) {
             machine.status.joins(joiner, nowNanos);

@@ -2,7 +2,7 @@ package org.consort.quorum;
 
 import org.consort.View;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 
 /** The records of a member's log on disk: each begins with its kind. */
@@ -38,7 +38,7 @@ final class LogRecords {
         record.putLong(base.position()).putLong(base.term()).putLong(base.nextIndex());
         View view = base.view();
         record.putLong(view.number()).putLong(view.index()).putInt(view.nextOrdinal());
-        Members.write(record, view.members());
+        MemberCodec.write(record, view.members());
         base.config().write(record);
         log.numbersAt(base.position()).write(record);
         record.putLong(delivery.delivered()).putLong(delivery.lastIndex() + 1);
@@ -58,7 +58,7 @@ final class LogRecords {
                 like.policy(),
                 like.quorumOf(),
                 nextOrdinal,
-                Members.readAll(in, VoterConfiguration.VOTER_LIMIT));
+                MemberCodec.readAll(in, VoterConfiguration.VOTER_LIMIT));
         VoterConfiguration config = VoterConfiguration.read(in);
         SequenceNumbers numbers = SequenceNumbers.read(in);
         return new Head(
@@ -72,7 +72,7 @@ final class LogRecords {
 
     private static void writeTerm(Frame record, TermState term) {
         record.putLong(term.number()).putByte(term.vote().isPresent() ? 1 : 0);
-        term.vote().ifPresent(vote -> Members.writeId(record, vote));
+        term.vote().ifPresent(vote -> MemberCodec.writeId(record, vote));
     }
 
     static void readTerm(Reader in, TermState into) {

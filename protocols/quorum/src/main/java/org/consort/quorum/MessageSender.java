@@ -3,18 +3,18 @@ package org.consort.quorum;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Gate;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.GatedContext;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.transport.Channel;
 
 /** Sends the short messages. A lost message is repeated by the member that still needs it. */
 final class MessageSender {
 
-    private final Gate sink;
+    private final GatedContext sink;
     private final TermState term;
     private final long line;
 
-    MessageSender(Gate sink, TermState term, long line) {
+    MessageSender(GatedContext sink, TermState term, long line) {
         this.sink = sink;
         this.term = term;
         this.line = line;
@@ -80,7 +80,7 @@ final class MessageSender {
 
     boolean admit(MemberId to, Member joiner) {
         Frame frame = begin(MessageKind.ADMIT);
-        Members.write(frame, joiner);
+        MemberCodec.write(frame, joiner);
         return send(to, frame);
     }
 

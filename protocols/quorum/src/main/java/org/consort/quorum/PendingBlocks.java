@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 
 /**
  * This member's own blocks, numbered and kept until they are committed. They are sent to the current leader, as often
@@ -16,7 +16,7 @@ import org.consort.spi.protocol.Sink;
  */
 final class PendingBlocks {
 
-    private static final int FRAME_BYTES = Sink.FRAME_LIMIT_BYTES - 256;
+    private static final int FRAME_BYTES = ProtocolContext.FRAME_LIMIT_BYTES - 256;
 
     private final int ordinal;
     private final RaftLog log;
@@ -73,13 +73,13 @@ final class PendingBlocks {
         return log.lastNumber(ordinal) >= last();
     }
 
-    /** Takes over blocks of an earlier epoch, which has delivered those with level {@code BROADCAST} already. */
+    /** Takes over blocks of an earlier epoch, which has delivered those with level {@code BEST_EFFORT} already. */
     void resume(List<Block> pending) {
         pending.forEach(this::submit);
         handedUp = last();
     }
 
-    /** Delivers new blocks with level {@code BROADCAST}: their origin is the first to see them. */
+    /** Delivers new blocks with level {@code BEST_EFFORT}: their origin is the first to see them. */
     void handUp(CommitDelivery delivery) {
         if (handedUp == last()) {
             return;

@@ -5,8 +5,8 @@ import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.osgi.service.component.annotations.Component;
 
 /** Creates instances of the quorum protocol: protocol type {@code quorum}. */
@@ -52,7 +52,7 @@ public final class QuorumFactory implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, Sink sink) {
+    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
         return new QuorumProtocol(QuorumSettings.of(settings), self, sink);
     }
 }

@@ -6,12 +6,12 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Gate;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Salvage;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,23 +23,23 @@ final class QuorumProtocol implements Protocol {
 
     private final QuorumSettings settings;
     private final MemberId self;
-    private final Gate sink;
+    private final GatedContext sink;
     private final RecoveredState recovered = new RecoveredState();
     private @Nullable RaftMachine machine;
     private @Nullable FrameHandler frameHandler;
 
-    QuorumProtocol(QuorumSettings settings, MemberId self, Sink sink) {
+    QuorumProtocol(QuorumSettings settings, MemberId self, ProtocolContext sink) {
         this.settings = settings;
         this.self = self;
-        this.sink = new Gate(sink);
+        this.sink = new GatedContext(sink);
     }
 
     @Override
-    public void start(Handover handover, long nowNanos) {
+    public void start(EpochStart handover, long nowNanos) {
         begin(new RaftMachine(new RaftMachine.MachineContext(settings, self, sink), handover), handover, nowNanos);
     }
 
-    private void begin(RaftMachine made, Handover handover, long nowNanos) {
+    private void begin(RaftMachine made, EpochStart handover, long nowNanos) {
         machine = made;
         frameHandler = new FrameHandler(made);
         made.begin(handover.pending(), nowNanos);
@@ -72,7 +72,7 @@ final class QuorumProtocol implements Protocol {
     }
 
     @Override
-    public void resume(Handover handover, long nowNanos) {
+    public void resume(EpochStart handover, long nowNanos) {
         begin(
                 RaftMachine.resumed(new RaftMachine.MachineContext(settings, self, sink), handover, recovered),
                 handover,
@@ -179,7 +179,7 @@ final class QuorumProtocol implements Protocol {
     }
 
     @Override
-    public Salvage salvage() {
+    public UndeliveredTail salvage() {
         return machine().salvage();
     }
 

@@ -1,7 +1,7 @@
 package org.consort.quorum;
 
 import org.consort.MemberId;
-import org.consort.spi.protocol.Gate;
+import org.consort.spi.protocol.GatedContext;
 
 /**
  * What the parts of one machine share.
@@ -14,7 +14,7 @@ record RaftContext(
         MemberId self,
         int ordinal,
         QuorumSettings settings,
-        Gate sink,
+        GatedContext sink,
         RaftLog log,
         TermState term,
         MemberStatus status,

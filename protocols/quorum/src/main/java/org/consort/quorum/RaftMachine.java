@@ -9,9 +9,9 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Gate;
-import org.consort.spi.protocol.Handover;
-import org.consort.spi.protocol.Salvage;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.GatedContext;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
 /** The Raft state machine of one member: its parts, and what they do after each input. */
@@ -39,17 +39,17 @@ final class RaftMachine {
     private long readDueNanos = Long.MAX_VALUE;
 
     /** The member to which a machine belongs, its settings, and its sink. */
-    record MachineContext(QuorumSettings settings, MemberId self, Gate sink) {}
+    record MachineContext(QuorumSettings settings, MemberId self, GatedContext sink) {}
 
     /** Creates a machine that starts without earlier state. */
-    RaftMachine(MachineContext machineContext, Handover handover) {
+    RaftMachine(MachineContext machineContext, EpochStart handover) {
         this(machineContext, handover, baseOf(handover), false);
     }
 
-    private RaftMachine(MachineContext machineContext, Handover handover, LogBase base, boolean resumed) {
+    private RaftMachine(MachineContext machineContext, EpochStart handover, LogBase base, boolean resumed) {
         QuorumSettings settings = machineContext.settings();
         MemberId self = machineContext.self();
-        Gate sink = machineContext.sink();
+        GatedContext sink = machineContext.sink();
         View view = handover.view();
         int ordinal = view.members().get(view.rankOf(self)).ordinal();
         durable = new DurableState(sink, settings.isDurable());
@@ -70,7 +70,7 @@ final class RaftMachine {
     }
 
     /** Creates a machine that continues from what an earlier process of its member had on disk. */
-    static RaftMachine resumed(MachineContext machineContext, Handover handover, RecoveredState recovered) {
+    static RaftMachine resumed(MachineContext machineContext, EpochStart handover, RecoveredState recovered) {
         Optional<LogRecords.Head> head = recovered.head(handover);
         RaftMachine made = new RaftMachine(
                 machineContext, handover, head.map(LogRecords.Head::base).orElse(baseOf(handover)), true);
@@ -87,7 +87,7 @@ final class RaftMachine {
      * All members of a new group, or of a new epoch, start with the same base, and all of them vote. A joiner starts
      * right after its view, and learns the rest of its base from the leader.
      */
-    private static LogBase baseOf(Handover handover) {
+    private static LogBase baseOf(EpochStart handover) {
         View view = handover.view();
         return handover.joins()
                 ? new LogBase(-1, 0, handover.nextIndex(), view, VoterConfiguration.NONE)
@@ -287,19 +287,19 @@ final class RaftMachine {
      * The end of the log. Of the members that can be reached, one that could be elected holds everything that was ever
      * committed among them (§3.6.1).
      */
-    Salvage salvage() {
-        List<Salvage.Entry> entries = new ArrayList<>();
+    UndeliveredTail salvage() {
+        List<UndeliveredTail.Entry> entries = new ArrayList<>();
         for (long position = Math.max(delivery.delivered(), log.base().position()) + 1;
                 position <= log.last();
                 position++) {
             EntryContent content = log.at(position).content();
             if (content instanceof EntryContent.BlockEntry blockEntry) {
-                entries.add(new Salvage.Ordered(blockEntry.block()));
+                entries.add(new UndeliveredTail.Ordered(blockEntry.block()));
             } else if (content instanceof EntryContent.ViewEntry viewEntry) {
-                entries.add(new Salvage.Entered(viewEntry.view()));
+                entries.add(new UndeliveredTail.Entered(viewEntry.view()));
             }
         }
-        return new Salvage(List.of(log.lastTerm(), log.last()), entries);
+        return new UndeliveredTail(List.of(log.lastTerm(), log.last()), entries);
     }
 
     void close() {

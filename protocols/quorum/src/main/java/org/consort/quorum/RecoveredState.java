@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.View;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.BadFrameException;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Reader;
 
 /** The records of an earlier process, from which a machine is restored. */
@@ -22,7 +22,7 @@ final class RecoveredState {
     }
 
     /** The first head: where the log begins; empty if nothing was recovered. */
-    Optional<LogRecords.Head> head(Handover handover) {
+    Optional<LogRecords.Head> head(EpochStart handover) {
         if (records.isEmpty()) {
             return Optional.empty();
         }
@@ -48,7 +48,7 @@ final class RecoveredState {
                 case LogRecords.TERM -> LogRecords.readTerm(in, term);
                 case LogRecords.ENTRY -> entry(in, log, term, like);
                 case LogRecords.CUT -> log.truncate(in.getCounter());
-                default -> throw new BadFrame("no such kind of record");
+                default -> throw new BadFrameException("no such kind of record");
             }
         }
     }

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.View;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -115,7 +115,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
         frame.putInt(voters.size());
         for (Voter voter : voters) {
             frame.putInt(voter.ordinal());
-            Members.writeId(frame, voter.id());
+            MemberCodec.writeId(frame, voter.id());
         }
     }
 

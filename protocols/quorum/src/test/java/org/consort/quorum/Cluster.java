@@ -20,9 +20,9 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel.Offer;
 
@@ -183,7 +183,7 @@ final class Cluster {
     }
 
     /** One member. */
-    final class Node implements Sink {
+    final class Node implements ProtocolContext {
         final MemberId id;
         final List<Long> delivered = new ArrayList<>();
         final List<View> views = new ArrayList<>();
@@ -203,7 +203,7 @@ final class Cluster {
 
         private void begin(View view) {
             views.add(view);
-            call(m -> m.start(new Handover(1, view, view.index() + 1, List.of()), now));
+            call(m -> m.start(new EpochStart(1, view, view.index() + 1, List.of()), now));
         }
 
         /** Calls the machine, and ends the burst. */

@@ -16,9 +16,9 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +38,7 @@ class DurableTest {
             new View(LINE, 1, 1, View.Policy.MAJORITY, List.of(), 3, List.of(member(0, A), member(1, B), member(2, C)));
 
     /** A host whose disk completes a sync when the test says so. */
-    private static final class Host implements Sink {
+    private static final class Host implements ProtocolContext {
         final List<ByteBuffer> stored = new ArrayList<>();
         final List<String> sent = new ArrayList<>();
         final List<View> resumed = new ArrayList<>();
@@ -112,7 +112,7 @@ class DurableTest {
     private Protocol machine = make(B, host);
     private long now;
 
-    private static Protocol make(MemberId self, Sink sink) {
+    private static Protocol make(MemberId self, ProtocolContext sink) {
         Settings settings = new Settings("protocol quorum", Map.of("storage", "durable"));
         return new QuorumFactory().create(settings, self, sink);
     }
@@ -123,7 +123,7 @@ class DurableTest {
 
     @BeforeEach
     void begin() {
-        machine.start(new Handover(1, VIEW, 2, List.of()), now);
+        machine.start(new EpochStart(1, VIEW, 2, List.of()), now);
         machine.linkUp(A, now);
         machine.linkUp(C, now);
     }
@@ -225,7 +225,7 @@ class DurableTest {
         Host lone = new Host();
         Protocol one = make(A, lone);
         View alone = new View(LINE, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(member(0, A)));
-        one.start(new Handover(1, alone, 2, List.of()), 0);
+        one.start(new EpochStart(1, alone, 2, List.of()), 0);
         one.checkpoint();
         one.burstEnd(0);
         one.stored(lone.syncs, 0);
@@ -299,7 +299,7 @@ class DurableTest {
             machine.recovered(slab, 0, record.remaining());
             slab.release();
         }
-        machine.resume(new Handover(1, VIEW, 2, List.of(), false), now);
+        machine.resume(new EpochStart(1, VIEW, 2, List.of(), false), now);
         for (Member member : VIEW.members()) {
             machine.returned(member);
         }

@@ -5,7 +5,7 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -36,7 +36,7 @@ record CoordinatorRequest(
         for (int i = 0; i < pairs; i++) {
             complaints.add(new MemberStatus.Pair(member(in, view), member(in, view)));
         }
-        List<Member> joiners = Members.readAll(in, RingTopology.MEMBER_LIMIT);
+        List<Member> joiners = MemberCodec.readAll(in, RingTopology.MEMBER_LIMIT);
         in.atEnd();
         return new CoordinatorRequest(crashed, leaving, complaints, joiners);
     }

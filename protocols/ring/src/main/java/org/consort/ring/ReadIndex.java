@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +41,14 @@ final class ReadIndex {
 
     private static final long UNKNOWN = -1;
 
-    private final Sink sink;
+    private final ProtocolContext sink;
     private final Deque<Long> waiting = new ArrayDeque<>();
     private final Deque<Question> answered = new ArrayDeque<>();
     private @Nullable Question open;
     private long rounds;
     private int tokens;
 
-    ReadIndex(Sink sink) {
+    ReadIndex(ProtocolContext sink) {
         this.sink = sink;
     }
 

@@ -7,8 +7,8 @@ import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.osgi.service.component.annotations.Component;
 
 /** Creates instances of the ring protocol: protocol type {@code ring}. */
@@ -63,7 +63,7 @@ public final class RingFactory implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, Sink sink) {
+    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
         return new RingProtocol(RingSettings.of(settings), self, sink);
     }
 }

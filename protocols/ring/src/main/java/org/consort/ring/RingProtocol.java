@@ -8,12 +8,12 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Gate;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Salvage;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,22 +28,22 @@ final class RingProtocol implements Protocol {
 
     private final RingSettings settings;
     private final MemberId self;
-    private final Gate sink;
+    private final GatedContext sink;
     private final MemberStatus status = new MemberStatus();
     private final ReadIndex reads;
     private @Nullable RingView ring;
     private @Nullable RingView previous;
     private @Nullable LeavingMember leaving;
 
-    RingProtocol(RingSettings settings, MemberId self, Sink sink) {
+    RingProtocol(RingSettings settings, MemberId self, ProtocolContext sink) {
         this.settings = settings;
         this.self = self;
-        this.sink = new Gate(sink);
+        this.sink = new GatedContext(sink);
         this.reads = new ReadIndex(this.sink);
     }
 
     @Override
-    public void start(Handover handover, long nowNanos) {
+    public void start(EpochStart handover, long nowNanos) {
         RingTopology topology = RingTopology.of(handover.view(), self, settings.resilience());
         RingView first =
                 new RingView(topology, handover.nextIndex(), new RingView.Shared(settings, status, reads, sink));
@@ -191,7 +191,7 @@ final class RingProtocol implements Protocol {
     }
 
     @Override
-    public Salvage salvage() {
+    public UndeliveredTail salvage() {
         return current().acceptor().salvage();
     }
 

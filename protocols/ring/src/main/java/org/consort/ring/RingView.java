@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Sink;
 
 /** One view of the ring at one member, from its installation to the decision on how it ends. */
 final class RingView {
@@ -22,7 +22,7 @@ final class RingView {
 
     private final RingTopology topology;
     private final MemberStatus status;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private final ViewChangeSender sender;
     private final ViewLog log;
     private final DataFrame data;
@@ -44,7 +44,7 @@ final class RingView {
     private long frozenNanos = Long.MAX_VALUE;
 
     /** What all views of one protocol instance share. */
-    record Shared(RingSettings settings, MemberStatus status, ReadIndex reads, Sink sink) {}
+    record Shared(RingSettings settings, MemberStatus status, ReadIndex reads, ProtocolContext sink) {}
 
     RingView(RingTopology topology, long nextIndex, Shared shared) {
         this.topology = topology;
@@ -114,7 +114,7 @@ final class RingView {
     }
 
     /**
-     * Enters the view with blocks that an earlier one left undelivered. Those with level {@code BROADCAST} were
+     * Enters the view with blocks that an earlier one left undelivered. Those with level {@code BEST_EFFORT} were
      * delivered there on first receipt. Takes over the caller's references to the blocks.
      */
     void enter(List<Block> pending, long nowNanos) {
@@ -180,7 +180,7 @@ final class RingView {
             case MessageKind.READ -> reads.asked(this, frame);
             case MessageKind.RUNNING -> reads.running(this, frame);
             case MessageKind.OUTDATED -> outdated = true;
-            default -> throw new BadFrame("no such kind of frame: " + frame.kind());
+            default -> throw new BadFrameException("no such kind of frame: " + frame.kind());
         }
     }
 

@@ -1,7 +1,7 @@
 package org.consort.ring;
 
 import org.consort.View;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 
 /**
  * Handles a member that knows how its view ended but can't carry that out, since it lacks blocks that were delivered
@@ -16,10 +16,10 @@ final class StrandedMember {
     private final ViewChangeAcceptor acceptor;
     private final RingTopology ring;
     private final MemberStatus status;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private long sinceNanos = Long.MAX_VALUE;
 
-    StrandedMember(ViewChangeAcceptor acceptor, RingTopology ring, MemberStatus status, Sink sink) {
+    StrandedMember(ViewChangeAcceptor acceptor, RingTopology ring, MemberStatus status, ProtocolContext sink) {
         this.acceptor = acceptor;
         this.ring = ring;
         this.status = status;

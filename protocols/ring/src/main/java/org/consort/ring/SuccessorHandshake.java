@@ -1,6 +1,6 @@
 package org.consort.ring;
 
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 
 /**
  * Asks the successor from where to send, and repeats that until it answers. Complains of a successor that does not
@@ -24,7 +24,7 @@ final class SuccessorHandshake {
 
     private final SuccessorSender successor;
     private final RingTopology ring;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private boolean hasEntered;
     private long patientFromNanos;
     private long dueNanos;
@@ -34,7 +34,7 @@ final class SuccessorHandshake {
     private long complainUntilNanos = Long.MIN_VALUE;
     private long complainAgainNanos;
 
-    SuccessorHandshake(SuccessorSender successor, RingTopology ring, Sink sink) {
+    SuccessorHandshake(SuccessorSender successor, RingTopology ring, ProtocolContext sink) {
         this.successor = successor;
         this.ring = ring;
         this.sink = sink;

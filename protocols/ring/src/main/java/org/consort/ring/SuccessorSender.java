@@ -3,7 +3,7 @@ package org.consort.ring;
 import java.util.Arrays;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel;
 
 /**
@@ -23,7 +23,7 @@ final class SuccessorSender {
 
     private final ViewLog log;
     private final RingTopology ring;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private final MessageKind wire;
     private final long[] begunSeq;
     private final long[] sentSeq;
@@ -36,7 +36,7 @@ final class SuccessorSender {
     private int session;
     private long resentBlocks;
 
-    SuccessorSender(ViewLog log, Sink sink, MessageKind wire) {
+    SuccessorSender(ViewLog log, ProtocolContext sink, MessageKind wire) {
         this.log = log;
         this.ring = log.ring();
         this.sink = sink;

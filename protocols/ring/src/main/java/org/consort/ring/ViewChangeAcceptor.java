@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import org.consort.spi.protocol.Salvage;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,15 +63,15 @@ final class ViewChangeAcceptor {
      * The blocks after the last delivered one. A member that accepted a proposal with a higher ballot knows what may
      * have been decided.
      */
-    Salvage salvage() {
+    UndeliveredTail salvage() {
         List<Long> standing = List.of(
                 ring.view().number(),
                 (long) acceptedBallot.attempt(),
                 (long) acceptedBallot.coordinator(),
                 log.covered());
-        List<Salvage.Entry> entries = new ArrayList<>();
-        log.undelivered(accepted.filter(log::holds)).forEach(block -> entries.add(new Salvage.Ordered(block)));
-        return new Salvage(standing, entries);
+        List<UndeliveredTail.Entry> entries = new ArrayList<>();
+        log.undelivered(accepted.filter(log::holds)).forEach(block -> entries.add(new UndeliveredTail.Ordered(block)));
+        return new UndeliveredTail(standing, entries);
     }
 
     /** The decision for this view, once this member can carry it out. */

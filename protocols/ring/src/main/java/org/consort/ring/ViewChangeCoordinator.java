@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ final class ViewChangeCoordinator {
     private final RingTopology ring;
     private final MemberStatus status;
     private final ViewChangeSender sender;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private final int resilience;
     private final Map<Integer, FlushReport> reports = new HashMap<>();
     private final BitSet accepts = new BitSet();
@@ -55,7 +55,7 @@ final class ViewChangeCoordinator {
             RingTopology ring,
             MemberStatus status,
             ViewChangeSender sender,
-            Sink sink,
+            ProtocolContext sink,
             int resilience) {
         this.acceptor = acceptor;
         this.ring = ring;

@@ -7,18 +7,18 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Members;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.MemberCodec;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel;
 
 /** Sends the messages of a view change. A lost message is repeated by the member that needs the answer. */
 final class ViewChangeSender {
 
     private final RingTopology ring;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private final MessageKind wire;
 
-    ViewChangeSender(RingTopology ring, Sink sink) {
+    ViewChangeSender(RingTopology ring, ProtocolContext sink) {
         this.ring = ring;
         this.sink = sink;
         this.wire = MessageKind.of(ring.view());
@@ -32,7 +32,7 @@ final class ViewChangeSender {
             frame.putByte((status.isCrashed(id) ? 1 : 0) | (status.isLeaving(id) ? 2 : 0));
         }
         writePairs(frame, status.complaints(ring.id(ring.self()), nowNanos));
-        Members.write(frame, status.joiners(view, nowNanos));
+        MemberCodec.write(frame, status.joiners(view, nowNanos));
         send(to, frame);
     }
 

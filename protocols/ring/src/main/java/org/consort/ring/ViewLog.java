@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 
 /**
  * What one member holds of one view: blocks, their numbers, and how far each is known, covered, stable and delivered.
@@ -18,7 +18,7 @@ import org.consort.spi.protocol.Sink;
 final class ViewLog {
 
     private final RingTopology ring;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private final OriginLog[] origins;
     private final BlockOrder numbers = new BlockOrder();
     private final long[] coveredSeq;
@@ -30,7 +30,7 @@ final class ViewLog {
     private long delivered;
     private long nextIndex;
 
-    ViewLog(RingTopology ring, long nextIndex, Sink sink) {
+    ViewLog(RingTopology ring, long nextIndex, ProtocolContext sink) {
         this.ring = ring;
         this.sink = sink;
         this.nextIndex = nextIndex;
@@ -117,16 +117,16 @@ final class ViewLog {
         }
     }
 
-    /** Adds a block of this origin, and delivers it at once if its level is {@code BROADCAST}. */
+    /** Adds a block of this origin, and delivers it at once if its level is {@code BEST_EFFORT}. */
     void take(int origin, Block block) {
         append(origin, block);
         seenSeq[origin] = origins[origin].held();
-        if (block.level() == Delivery.BROADCAST) {
+        if (block.level() == Delivery.BEST_EFFORT) {
             sink.deliver(block, nextIndex - 1);
         }
     }
 
-    /** Adds one of this member's own blocks from an earlier view, which has delivered it if its level is {@code BROADCAST}. */
+    /** Adds one of this member's own blocks from an earlier view, which has delivered it if its level is {@code BEST_EFFORT}. */
     void resume(Block block) {
         append(ring.self(), block);
         seenSeq[ring.self()] = origins[ring.self()].held();

@@ -5,7 +5,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -65,7 +65,7 @@ record ViewProposal(
 
     void write(Frame frame) {
         frame.putLong(line).putInt(nextOrdinal);
-        Members.write(frame, members);
+        MemberCodec.write(frame, members);
         frame.putLong(firstNumber);
         NumberRange.write(frame, ranges);
         RankVector.write(frame, baseSeqs);
@@ -77,7 +77,7 @@ record ViewProposal(
     static ViewProposal read(Reader in, int size) {
         long line = in.getLong();
         int nextOrdinal = in.getInt();
-        List<Member> members = Members.readAll(in, RingTopology.MEMBER_LIMIT);
+        List<Member> members = MemberCodec.readAll(in, RingTopology.MEMBER_LIMIT);
         in.check(!members.isEmpty(), "a view without members");
         long first = in.getCounter();
         List<NumberRange> ranges = NumberRange.read(in, size);

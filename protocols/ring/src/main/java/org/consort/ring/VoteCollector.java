@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.spi.Frame;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Sink;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 
@@ -32,7 +32,7 @@ final class VoteCollector {
     private static final Long UNTIMED = Long.MAX_VALUE;
 
     private final RingTopology ring;
-    private final Sink sink;
+    private final ProtocolContext sink;
     private final MessageKind wire;
     private final Map<Long, ByteBuffer> own = bounded();
     private final Map<Long, Long> dueNanos = bounded();
@@ -40,7 +40,7 @@ final class VoteCollector {
     private final Map<Long, Map<Integer, ByteBuffer>> passedOn = bounded();
     private final Map<Long, Map<Integer, ByteBuffer>> unsent = bounded();
 
-    VoteCollector(RingTopology ring, Sink sink) {
+    VoteCollector(RingTopology ring, ProtocolContext sink) {
         this.ring = ring;
         this.sink = sink;
         this.wire = MessageKind.of(ring.view());

@@ -14,7 +14,7 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.transport.Channel;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +54,7 @@ class DissolutionTest {
             RingSettings settings = new RingSettings(RingSettings.ALL, 1 << 20);
             machines.put(member.id(), new RingProtocol(settings, member.id(), new Line(member.id())));
         }
-        machines.forEach((id, machine) -> machine.start(new Handover(1, view, 2, List.of()), nowNanos));
+        machines.forEach((id, machine) -> machine.start(new EpochStart(1, view, 2, List.of()), nowNanos));
         machines.forEach((id, machine) -> machines.keySet().stream()
                 .filter(peer -> !peer.equals(id))
                 .forEach(peer -> machine.linkUp(peer, nowNanos)));

@@ -7,12 +7,12 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 
 /** Records the kinds of the frames that were sent, and why the protocol stalls. */
-class SentFrames implements Sink {
+class SentFrames implements ProtocolContext {
 
     final List<Integer> kinds = new ArrayList<>();
     String stalled = "";

@@ -2,7 +2,7 @@ package org.consort.views;
 
 import org.consort.View;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -18,7 +18,7 @@ record FrameHeader(MessageKind kind, long line, long number) {
     }
 
     static FrameHeader read(Reader in) {
-        MessageKind kind = MessageKind.of(in.getByte()).orElseThrow(() -> new BadFrame("an unknown kind"));
+        MessageKind kind = MessageKind.of(in.getByte()).orElseThrow(() -> new BadFrameException("an unknown kind"));
         return new FrameHeader(kind, in.getLong(), in.getCounter());
     }
 

@@ -10,7 +10,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -55,14 +55,14 @@ final class JoinsAndLeaves {
      */
     void write(Frame frame, boolean leaves, long attempt) {
         frame.putByte(leaves ? 1 : 0).putLong(attempt);
-        Members.write(frame, List.copyOf(joiners.values()));
+        MemberCodec.write(frame, List.copyOf(joiners.values()));
     }
 
     /** Adds what another member has sent. Returns its attempt. */
     long read(MemberId from, Reader in, View view) {
         boolean leaves = in.getFlag();
         long attempt = in.getCounter();
-        List<Member> more = Members.readAll(in, JOINERS_LIMIT);
+        List<Member> more = MemberCodec.readAll(in, JOINERS_LIMIT);
         in.atEnd();
         if (leaves) {
             leave(from);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Gate;
+import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -22,13 +22,13 @@ final class PastViews {
 
     private record Ending(long line, long number, ViewProposal next) {}
 
-    private final Gate sink;
+    private final GatedContext sink;
     private final ArrayDeque<Ending> endings = new ArrayDeque<>();
     private final Map<MemberId, Long> answeredAt = new HashMap<>();
     private Optional<View> current = Optional.empty();
     private long firstNumber;
 
-    PastViews(Gate sink) {
+    PastViews(GatedContext sink) {
         this.sink = sink;
     }
 

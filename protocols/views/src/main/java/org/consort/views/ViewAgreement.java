@@ -7,7 +7,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Gate;
+import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -36,7 +36,7 @@ public final class ViewAgreement {
     private static final int ROUNDS_IN_VAIN = 8;
 
     private final MemberId self;
-    private final Gate sink;
+    private final GatedContext sink;
     private final BlockOrdering ordering;
     private final ReachableMembers reachable = new ReachableMembers();
     private final JoinsAndLeaves joinsAndLeaves = new JoinsAndLeaves();
@@ -64,7 +64,7 @@ public final class ViewAgreement {
      * Creates an agreement that has not started. The gate belongs to the protocol. While the gate is shut, the
      * agreement still helps other members, but delivers nothing.
      */
-    public ViewAgreement(MemberId self, Gate sink, BlockOrdering ordering) {
+    public ViewAgreement(MemberId self, GatedContext sink, BlockOrdering ordering) {
         this.self = self;
         this.sink = sink;
         this.ordering = ordering;
@@ -97,7 +97,7 @@ public final class ViewAgreement {
      * Handles a received frame. If it is a frame of the ordering in the current view, returns the rest of it.
      *
      * @param in at the beginning of the frame
-     * @throws org.consort.spi.protocol.BadFrame if it is malformed; nothing has changed then
+     * @throws org.consort.spi.protocol.BadFrameException if it is malformed; nothing has changed then
      */
     public Optional<Reader> take(MemberId from, Reader in, long nowNanos) {
         FrameHeader header = FrameHeader.read(in);

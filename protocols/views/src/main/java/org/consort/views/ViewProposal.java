@@ -6,7 +6,7 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.View;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -34,7 +34,7 @@ record ViewProposal(View view, byte[] cut) {
             byte[] bytes = name.getBytes(java.nio.charset.StandardCharsets.UTF_8);
             frame.putInt(bytes.length).putCopy(ByteBuffer.wrap(bytes));
         }
-        Members.write(frame, view.members());
+        MemberCodec.write(frame, view.members());
         write(frame, cut);
     }
 
@@ -49,7 +49,7 @@ record ViewProposal(View view, byte[] cut) {
         for (int left = in.count(MEMBERS_LIMIT, Integer.BYTES); left > 0; left--) {
             quorumOf.add(in.getText());
         }
-        List<Member> members = Members.readAll(in, MEMBERS_LIMIT);
+        List<Member> members = MemberCodec.readAll(in, MEMBERS_LIMIT);
         in.check(!members.isEmpty(), "a view without members");
         View view = new View(line, number, index, View.Policy.values()[policy], quorumOf, nextOrdinal, members);
         return new ViewProposal(view, readHoldings(in, ordering));

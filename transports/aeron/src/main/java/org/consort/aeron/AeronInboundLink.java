@@ -17,7 +17,7 @@ import org.consort.links.NetworkErrors;
 import org.consort.links.Rejection;
 import org.consort.spi.transport.ChannelHandler.Refusal;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /** A link from another member. It puts the received data together to frames again, and is up when the dialling node's data stream arrives. */
@@ -94,7 +94,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     }
 
     @Override
-    public Optional<Guard.Accepted> exchange() {
+    public Optional<LinkAuthenticator.Accepted> exchange() {
         return checkedRequest.exchange();
     }
 

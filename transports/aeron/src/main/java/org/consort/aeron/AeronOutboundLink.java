@@ -13,7 +13,7 @@ import org.consort.links.NetworkErrors;
 import org.consort.links.OutboundLink;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel.Offer;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +39,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
             TransportContext context,
             AeronLinkEventLoop loop,
             HandshakeResponse.DataStream stream,
-            Optional<Guard.Dialled> exchange) {}
+            Optional<LinkAuthenticator.Dialled> exchange) {}
 
     private final ControlConnection control;
     private final LinkContext linkContext;
@@ -73,7 +73,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     }
 
     @Override
-    public Optional<Guard.Dialled> exchange() {
+    public Optional<LinkAuthenticator.Dialled> exchange() {
         return linkContext.exchange();
     }
 

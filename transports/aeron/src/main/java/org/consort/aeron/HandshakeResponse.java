@@ -9,7 +9,7 @@ import org.consort.links.BadInputException;
 import org.consort.links.HandshakeFields;
 import org.consort.links.Rejection;
 import org.consort.spi.transport.ChannelHandler.Refusal;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /**
  * The response of a dialled node.
@@ -53,7 +53,7 @@ record HandshakeResponse(Optional<Refusal> refusal, Optional<MemberId> who, Stri
     }
 
     /** Encodes the message. If there is an exchange, this side's proof follows the fields. */
-    ByteBuffer encode(Optional<Guard.Accepted> exchange) {
+    ByteBuffer encode(Optional<LinkAuthenticator.Accepted> exchange) {
         ByteBuffer body = HandshakeFraming.body();
         body.put((byte) (refusal.map(CODES::indexOf).orElse(-1) + 1));
         HandshakeFields.putMember(body, who);

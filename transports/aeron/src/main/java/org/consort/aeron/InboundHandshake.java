@@ -7,7 +7,7 @@ import org.consort.links.BadInputException;
 import org.consort.links.CrashReport;
 import org.consort.links.HandshakeFields;
 import org.consort.links.Rejection;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,10 @@ final class InboundHandshake implements ControlConnection.Listener {
      * @param exchange the exchange that authenticated the dialling node; empty if that is not needed
      */
     record CheckedRequest(
-            ControlConnection control, HandshakeRequest request, String address, Optional<Guard.Accepted> exchange) {
+            ControlConnection control,
+            HandshakeRequest request,
+            String address,
+            Optional<LinkAuthenticator.Accepted> exchange) {
         /** Sends a response to the request. */
         void answer(HandshakeResponse response) {
             control.send(response.encode(exchange));
@@ -35,14 +38,15 @@ final class InboundHandshake implements ControlConnection.Listener {
      *
      * @param body the body of the request, exactly as it was sent
      */
-    private record Challenged(HandshakeRequest request, byte[] body, AeronChannel group, Guard.Accepted exchange) {}
+    private record Challenged(
+            HandshakeRequest request, byte[] body, AeronChannel group, LinkAuthenticator.Accepted exchange) {}
 
     private final ControlConnection control;
     private final TransportContext context;
     private final String address;
     private final long deadlineNanos;
     private @Nullable Challenged challenged;
-    private Optional<Guard.Accepted> exchange = Optional.empty();
+    private Optional<LinkAuthenticator.Accepted> exchange = Optional.empty();
     private boolean done;
     private Runnable onward = () -> {};
 
@@ -101,7 +105,7 @@ final class InboundHandshake implements ControlConnection.Listener {
             if (whole.isPresent()) {
                 read(whole.get(), in.hasRemaining());
             }
-        } catch (Guard.Denied e) {
+        } catch (LinkAuthenticator.Denied e) {
             context.counters().deniedHandshakes.increment();
             context.clientWarnings().warn("connection denied: " + e.getMessage(), address);
             refuse(Rejection.denied());
@@ -112,7 +116,8 @@ final class InboundHandshake implements ControlConnection.Listener {
         }
     }
 
-    private void read(HandshakeFraming.Message message, boolean more) throws BadInputException, Guard.Denied {
+    private void read(HandshakeFraming.Message message, boolean more)
+            throws BadInputException, LinkAuthenticator.Denied {
         if (isReport(message.body())) {
             report(message);
             return;
@@ -158,23 +163,23 @@ final class InboundHandshake implements ControlConnection.Listener {
         leave();
     }
 
-    private void find(HandshakeRequest request, byte[] body, byte[] opening) throws Guard.Denied {
+    private void find(HandshakeRequest request, byte[] body, byte[] opening) throws LinkAuthenticator.Denied {
         Optional<AeronChannel> group = context.channels().find(request.group());
         if (group.isEmpty()) {
             refuse(context.channels().unknown(request.group()));
             return;
         }
-        Optional<Guard> guard = group.get().request().guard();
+        Optional<LinkAuthenticator> guard = group.get().request().guard();
         if (guard.isEmpty()) {
             answer(request, group.get());
             return;
         }
-        Guard.Accepted begun = guard.get().accept(opening);
+        LinkAuthenticator.Accepted begun = guard.get().accept(opening);
         challenged = new Challenged(request, body, group.get(), begun);
         control.send(HandshakeFraming.encode(WireFormat.ANSWER_MAGIC, WireFormat.CHALLENGE, begun.challenge()));
     }
 
-    private void prove(Challenged who, ByteBuffer body) throws BadInputException, Guard.Denied {
+    private void prove(Challenged who, ByteBuffer body) throws BadInputException, LinkAuthenticator.Denied {
         if (HandshakeFields.octet(body) != WireFormat.PROOF) {
             throw new BadInputException("no answer to a challenge");
         }

@@ -20,7 +20,7 @@ import org.consort.links.NetworkErrors;
 import org.consort.links.OutboundLink;
 import org.consort.links.Resolver;
 import org.consort.spi.transport.ChannelHandler.Refusal;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to reach the node at an address: connect, send the handshake and read the response, all within one timeout. */
@@ -154,13 +154,13 @@ final class OutboundHandshake implements DialAttempt, ControlConnection.Listener
         } catch (BadInputException e) {
             context.counters().badHandshakes.increment();
             fail(Refusal.INCOMPATIBLE, "the answering node sent " + e.why());
-        } catch (Guard.Denied e) {
+        } catch (LinkAuthenticator.Denied e) {
             context.counters().deniedHandshakes.increment();
             fail(Refusal.DENIED, "the answering node could not be authenticated: " + e.getMessage());
         }
     }
 
-    private void answered(HandshakeFraming.Message message) throws BadInputException, Guard.Denied {
+    private void answered(HandshakeFraming.Message message) throws BadInputException, LinkAuthenticator.Denied {
         if (message.major() != WireFormat.MAJOR) {
             fail(
                     Refusal.INCOMPATIBLE,

@@ -1,6 +1,6 @@
 package org.consort.aeron;
 
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /** The constants of the wire format; all numbers are little-endian. See docs/transports/aeron.md. */
 final class WireFormat {
@@ -19,7 +19,7 @@ final class WireFormat {
     /** The longest body of a handshake request or response. */
     static final int BODY_LIMIT = 1024;
     /** The longest body of a message that carries a proof. */
-    static final int PROOF_LIMIT = BODY_LIMIT + Guard.TOKEN_LIMIT;
+    static final int PROOF_LIMIT = BODY_LIMIT + LinkAuthenticator.TOKEN_LIMIT;
     /** In place of a purpose: the answer to a challenge. */
     static final byte PROOF = 3;
     /** The code of a response that accepts a request. */

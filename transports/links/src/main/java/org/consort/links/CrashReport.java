@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.spi.transport.Channel;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /**
  * The message that {@link Channel#crashReport} returns. It is framed as a handshake request, and has a purpose of its
@@ -20,7 +20,8 @@ public record CrashReport(String group, MemberId member, byte[] content) {
     private static final byte PURPOSE = 4;
     private static final int FIELDS_LIMIT_BYTES = 1024;
     /** Maximum size of the body of a report. */
-    public static final int BODY_LIMIT_BYTES = FIELDS_LIMIT_BYTES + Channel.REPORT_LIMIT_BYTES + Guard.TOKEN_LIMIT;
+    public static final int BODY_LIMIT_BYTES =
+            FIELDS_LIMIT_BYTES + Channel.REPORT_LIMIT_BYTES + LinkAuthenticator.TOKEN_LIMIT;
 
     /** True if the body of a first message that begins with this byte is a report. */
     public static boolean isPurpose(byte first) {

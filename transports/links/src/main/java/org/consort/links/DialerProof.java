@@ -2,26 +2,26 @@ package org.consort.links;
 
 import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.spi.transport.Guard;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
- * The dialling side of the authentication of a link. It does nothing if the channel has no {@link Guard}. A token
+ * The dialling side of the authentication of a link. It does nothing if the channel has no {@link LinkAuthenticator}. A token
  * follows the fields of a handshake request or response and takes the rest of the message.
  */
 public final class DialerProof {
 
-    private final Optional<Guard.Dialled> exchange;
+    private final Optional<LinkAuthenticator.Dialled> exchange;
     private byte[] hello = new byte[0];
 
     /** Starts the exchange, if there is a guard. */
-    public DialerProof(Optional<Guard> guard) {
-        this.exchange = guard.map(Guard::dial);
+    public DialerProof(Optional<LinkAuthenticator> guard) {
+        this.exchange = guard.map(LinkAuthenticator::dial);
     }
 
     /** The token that follows the fields of the handshake request; empty without a guard. */
     public byte[] opening() {
-        return exchange.map(Guard.Dialled::opening).orElse(new byte[0]);
+        return exchange.map(LinkAuthenticator.Dialled::opening).orElse(new byte[0]);
     }
 
     /** Records the body of the request as it was sent, with the opening token. {@link #prove} needs it. */
@@ -38,7 +38,7 @@ public final class DialerProof {
         return required().proof(hello, challenge);
     }
 
-    private Guard.Dialled required() throws Denied {
+    private LinkAuthenticator.Dialled required() throws Denied {
         return exchange.orElseThrow(() -> new Denied("it protects the group, and this node does not"));
     }
 
@@ -54,7 +54,7 @@ public final class DialerProof {
     }
 
     /** The exchange, which must be notified when the link is up; empty without a guard. */
-    public Optional<Guard.Dialled> exchange() {
+    public Optional<LinkAuthenticator.Dialled> exchange() {
         return exchange;
     }
 }

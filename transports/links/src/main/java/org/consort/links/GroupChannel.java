@@ -15,7 +15,7 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelHandler.Refusal;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.GroupThread;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -294,7 +294,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
     /** With a guard, the content includes a proof. */
     private int reportLimitBytes() {
-        return REPORT_LIMIT_BYTES + (request.guard().isPresent() ? Guard.TOKEN_LIMIT : 0);
+        return REPORT_LIMIT_BYTES + (request.guard().isPresent() ? LinkAuthenticator.TOKEN_LIMIT : 0);
     }
 
     /** Hands a crash report to the group. Returns false if it is too long, or if there are too many. Callable from any thread. */

@@ -4,7 +4,7 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,7 +112,7 @@ final class GuardedHandler implements ChannelHandler {
     }
 
     @Override
-    public void crashed(MemberId peer, Evidence evidence) {
+    public void crashed(MemberId peer, CrashEvidence evidence) {
         counters.evidence.increment();
         lost(peer, "", evidence, false);
     }
@@ -124,7 +124,7 @@ final class GuardedHandler implements ChannelHandler {
     }
 
     /** Calls that follow a crash, often the first of their kind. No lambda here: linking one would delay the surviving members. */
-    private void lost(MemberId peer, String why, @Nullable Evidence evidence, boolean inbound) {
+    private void lost(MemberId peer, String why, @Nullable CrashEvidence evidence, boolean inbound) {
         if (!open) {
             return;
         }

@@ -3,7 +3,7 @@ package org.consort.links;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.spi.Slab;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /** A link from another member, which sends frames to this node. */
 public interface InboundLink {
@@ -26,8 +26,8 @@ public interface InboundLink {
         void broke(InboundLink link, String why);
     }
 
-    /** The exchange that authenticated the peer; empty if the channel has no {@link Guard}. */
-    Optional<Guard.Accepted> exchange();
+    /** The exchange that authenticated the peer; empty if the channel has no {@link LinkAuthenticator}. */
+    Optional<LinkAuthenticator.Accepted> exchange();
 
     /** The member at the other end. */
     MemberId from();

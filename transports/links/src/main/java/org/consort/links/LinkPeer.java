@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler.Refusal;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +27,7 @@ final class LinkPeer implements Reconnector.Owner {
     private final MemberId id;
     private final Shared shared;
     private final GuardedHandler up;
-    private final Set<Evidence> told = EnumSet.noneOf(Evidence.class);
+    private final Set<CrashEvidence> told = EnumSet.noneOf(CrashEvidence.class);
     private @Nullable Reconnector reconnector;
     private @Nullable InboundLink inbound;
     private @Nullable OutboundLink outbound;
@@ -154,7 +154,7 @@ final class LinkPeer implements Reconnector.Owner {
         if (who.isPresent() && who.get().succeeds(id)) {
             succeeded();
         } else if (!goodbye && refusal == Refusal.NOBODY && stood && inbound == null) {
-            tell(Evidence.PORT_CLOSED);
+            tell(CrashEvidence.PORT_CLOSED);
             if (reconnector != null) {
                 reconnector.dialCalmly();
             }
@@ -178,10 +178,10 @@ final class LinkPeer implements Reconnector.Owner {
             last.drop();
             up.inboundDown(id, "a later incarnation of this member answers");
         }
-        tell(Evidence.NEW_INCARNATION);
+        tell(CrashEvidence.NEW_INCARNATION);
     }
 
-    private void tell(Evidence evidence) {
+    private void tell(CrashEvidence evidence) {
         if (told.add(evidence)) {
             LOG.info("transport={} group={} {} crashed: {}", shared.transport(), shared.group(), id, evidence);
             up.crashed(id, evidence);

@@ -3,7 +3,7 @@ package org.consort.links;
 import java.util.Optional;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel.Offer;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /** A link to another member, to which this node sends frames. */
 public interface OutboundLink {
@@ -23,8 +23,8 @@ public interface OutboundLink {
         void writable();
     }
 
-    /** The exchange that authenticated the peer; empty if the channel has no {@link Guard}. */
-    Optional<Guard.Dialled> exchange();
+    /** The exchange that authenticated the peer; empty if the channel has no {@link LinkAuthenticator}. */
+    Optional<LinkAuthenticator.Dialled> exchange();
 
     /** Starts the link. The owner is notified when it is up, or if it could not be established. */
     void begin();

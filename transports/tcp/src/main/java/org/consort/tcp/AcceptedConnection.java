@@ -3,7 +3,7 @@ package org.consort.tcp;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.Optional;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /**
  * A connection that another node dialled.
@@ -12,10 +12,13 @@ import org.consort.spi.transport.Guard;
  * @param exchange the exchange that authenticated the dialling node; empty if that has not happened, or is not needed
  */
 record AcceptedConnection(
-        Channel channel, ReceiveBuffer buffer, TransportContext context, Optional<Guard.Accepted> exchange) {
+        Channel channel,
+        ReceiveBuffer buffer,
+        TransportContext context,
+        Optional<LinkAuthenticator.Accepted> exchange) {
 
     /** The same connection, after the dialling node was authenticated. */
-    AcceptedConnection proven(Guard.Accepted by) {
+    AcceptedConnection proven(LinkAuthenticator.Accepted by) {
         return new AcceptedConnection(channel, buffer, context, Optional.of(by));
     }
 

@@ -10,7 +10,7 @@ import org.consort.MemberId;
 import org.consort.links.BadInputException;
 import org.consort.links.Rejection;
 import org.consort.spi.transport.ChannelHandler.Refusal;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /**
  * The response of a dialled node.
@@ -43,7 +43,7 @@ record HandshakeResponse(Optional<Refusal> refusal, Optional<MemberId> who, Stri
     }
 
     /** Encodes the message. If there is an exchange, this side's proof follows the fields. */
-    ByteBuf encode(Optional<Guard.Accepted> exchange) {
+    ByteBuf encode(Optional<LinkAuthenticator.Accepted> exchange) {
         ByteBuf body = Unpooled.buffer().writeByte(refusal.map(CODES::indexOf).orElse(-1) + 1);
         HandshakeFields.putMember(body, who);
         HandshakeFields.putText(body, why);

@@ -18,7 +18,7 @@ import org.consort.links.BadInputException;
 import org.consort.links.CrashReport;
 import org.consort.links.Rejection;
 import org.consort.spi.transport.ChannelHandler.Refusal;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,8 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
      *
      * @param body the body of the request, exactly as it was sent
      */
-    private record Challenged(HandshakeRequest request, byte[] body, TcpChannel group, Guard.Accepted exchange) {}
+    private record Challenged(
+            HandshakeRequest request, byte[] body, TcpChannel group, LinkAuthenticator.Accepted exchange) {}
 
     InboundHandshake(AcceptedConnection accepted, Runnable passed) {
         this.accepted = accepted;
@@ -81,7 +82,7 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
             if (!done) {
                 read(in);
             }
-        } catch (Guard.Denied e) {
+        } catch (LinkAuthenticator.Denied e) {
             deny(String.valueOf(e.getMessage()));
             refuse(accepted, Rejection.denied());
         } catch (BadInputException e) {
@@ -129,7 +130,7 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
         refuse(accepted, new Rejection(Refusal.INCOMPATIBLE, Optional.empty(), why + ": " + TlsFailure.REMEDY));
     }
 
-    private void read(ByteBuf in) throws BadInputException, Guard.Denied {
+    private void read(ByteBuf in) throws BadInputException, LinkAuthenticator.Denied {
         if (TlsDetector.isTls(in) && !received.isReadable()) {
             misunderstood("the dialling node speaks TLS, and the dialled one does not");
             return;
@@ -208,7 +209,7 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
         try {
             taken = message.major() == WireFormat.MAJOR
                     && accepted.context().channels().accept(decodeReport(message.body()));
-        } catch (Guard.Denied e) {
+        } catch (LinkAuthenticator.Denied e) {
             deny("a crash report is not valid: " + e.getMessage());
             accepted.channel().close();
             return;
@@ -225,14 +226,14 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
     }
 
     /** The sender is no node, so it does not use TLS. Where nodes do, the member that has ended must have signed the report. */
-    private CrashReport decodeReport(ByteBuf body) throws BadInputException, Guard.Denied {
+    private CrashReport decodeReport(ByteBuf body) throws BadInputException, LinkAuthenticator.Denied {
         Optional<Tls> tls = accepted.context().tls();
         return tls.isPresent()
                 ? SignedCrashReport.verify(tls.get().identity(), body)
                 : CrashReport.decode(body.nioBuffer());
     }
 
-    private void find(HandshakeRequest request, byte[] body, byte[] opening) throws Guard.Denied {
+    private void find(HandshakeRequest request, byte[] body, byte[] opening) throws LinkAuthenticator.Denied {
         if (accepted.context().tls().isPresent()
                 && !isNamed(request, accepted.context().tls().get())) {
             return;
@@ -243,12 +244,12 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
             refuse(accepted, accepted.context().channels().unknown(request.group()));
             return;
         }
-        Optional<Guard> guard = group.get().request().guard();
+        Optional<LinkAuthenticator> guard = group.get().request().guard();
         if (guard.isEmpty()) {
             answer(request, group.get());
             return;
         }
-        Guard.Accepted exchange = guard.get().accept(opening);
+        LinkAuthenticator.Accepted exchange = guard.get().accept(opening);
         challenged = new Challenged(request, body, group.get(), exchange);
         accepted.channel()
                 .writeAndFlush(
@@ -267,7 +268,7 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
         try {
             tls.check(accepted.channel(), request.from());
             return true;
-        } catch (Guard.Denied e) {
+        } catch (LinkAuthenticator.Denied e) {
             deny(String.valueOf(e.getMessage()));
             String why = "the certificate of the dialling node is not that of '"
                     + request.from().name() + "'";
@@ -276,7 +277,7 @@ final class InboundHandshake extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void prove(Challenged who, ByteBuf body) throws BadInputException, Guard.Denied {
+    private void prove(Challenged who, ByteBuf body) throws BadInputException, LinkAuthenticator.Denied {
         if (HandshakeFields.octet(body) != WireFormat.PROOF) {
             throw new BadInputException("no answer to a challenge");
         }

@@ -28,7 +28,7 @@ import org.consort.links.NetworkErrors;
 import org.consort.links.OutboundLink;
 import org.consort.links.Resolver;
 import org.consort.spi.transport.ChannelHandler.Refusal;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to reach the node at an address: connect, send the handshake and read the response, all within one timeout. */
@@ -227,7 +227,7 @@ final class OutboundHandshake extends ChannelInboundHandlerAdapter implements Di
         } catch (BadInputException e) {
             transportContext.counters().badHandshakes.increment();
             fail(Refusal.INCOMPATIBLE, "the answering node sent " + e.why());
-        } catch (Guard.Denied e) {
+        } catch (LinkAuthenticator.Denied e) {
             transportContext.counters().deniedHandshakes.increment();
             fail(Refusal.DENIED, "the answering node could not be authenticated: " + e.getMessage());
         } finally {
@@ -236,7 +236,7 @@ final class OutboundHandshake extends ChannelInboundHandlerAdapter implements Di
     }
 
     private void heard(ChannelHandlerContext context, HandshakeFraming.Message message)
-            throws BadInputException, Guard.Denied {
+            throws BadInputException, LinkAuthenticator.Denied {
         if (message.major() != WireFormat.MAJOR) {
             fail(
                     Refusal.INCOMPATIBLE,

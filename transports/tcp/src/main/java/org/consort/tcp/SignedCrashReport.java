@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.consort.links.BadInputException;
 import org.consort.links.CrashReport;
 import org.consort.spi.transport.CertificateIdentity;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
  * A crash report as nodes with TLS send and accept it: signed with the certificate of the member that has ended. The

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.links.InboundLink;
 import org.consort.links.NetworkErrors;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /** A link from another member that is up: frames come in, and single control words go back. */
 final class TcpInboundLink extends ChannelInboundHandlerAdapter implements InboundLink {
@@ -22,7 +22,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
     private final int frameLimitBytes;
     private final TransportContext transportContext;
     private final Owner owner;
-    private final Optional<Guard.Accepted> exchange;
+    private final Optional<LinkAuthenticator.Accepted> exchange;
     private final boolean overTls;
     private String why = "closed by the peer";
     private boolean goodbyeHeard;
@@ -45,7 +45,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
     }
 
     @Override
-    public Optional<Guard.Accepted> exchange() {
+    public Optional<LinkAuthenticator.Accepted> exchange() {
         return exchange;
     }
 

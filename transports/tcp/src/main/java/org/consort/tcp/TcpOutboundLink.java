@@ -13,7 +13,7 @@ import org.consort.links.OutboundLink;
 import org.consort.links.TransportCounters;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel.Offer;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /** A link to another member that is up: frames go out, and single control words come back. */
 final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements OutboundLink {
@@ -26,7 +26,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     private final Channel channel;
     private final ByteBuf rest;
     private final Owner owner;
-    private final Optional<Guard.Dialled> exchange;
+    private final Optional<LinkAuthenticator.Dialled> exchange;
     private final TransportCounters counters;
     private final SendBuffer buffer;
     private final ControlWord control = new ControlWord();
@@ -44,7 +44,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
      * @param rest what the peer sent after its response; borrowed until the link starts
      * @param exchange the exchange that authenticated the peer
      */
-    record Met(Channel channel, ByteBuf rest, Optional<Guard.Dialled> exchange) {}
+    record Met(Channel channel, ByteBuf rest, Optional<LinkAuthenticator.Dialled> exchange) {}
 
     /** Creates a link that is not started. */
     TcpOutboundLink(Met met, TransportContext context, Owner owner) {
@@ -60,7 +60,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     }
 
     @Override
-    public Optional<Guard.Dialled> exchange() {
+    public Optional<LinkAuthenticator.Dialled> exchange() {
         return exchange;
     }
 

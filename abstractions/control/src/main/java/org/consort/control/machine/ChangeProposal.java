@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.consort.MemberId;
 import org.consort.control.Change;
+import org.consort.control.CommitRule;
 import org.consort.control.Condition;
-import org.consort.control.Rule;
 import org.consort.control.Target;
 
 /**
@@ -28,7 +28,7 @@ record ChangeProposal(
         int limitMillis,
         ChangeScope scope,
         Target target,
-        Rule rule,
+        CommitRule rule,
         ByteBuffer argument) {
 
     static final int RESOURCE_LIMIT = 16;
@@ -61,7 +61,7 @@ record ChangeProposal(
         String type = in.text(NAME_BYTES);
         Set<String> resources = new LinkedHashSet<>(in.each(RESOURCE_LIMIT, i -> i.text(NAME_BYTES)));
         Target target = readTarget(in);
-        Rule rule = readRule(in);
+        CommitRule rule = readRule(in);
         ByteBuffer argument = in.rest();
         if (argument.remaining() > Change.ARGUMENT_LIMIT) {
             throw new MalformedException("argument of " + argument.remaining() + " bytes");
@@ -105,24 +105,24 @@ record ChangeProposal(
         return new Target.Named(new LinkedHashSet<>(names));
     }
 
-    private static void write(RequestWriter out, Rule rule) {
-        if (rule instanceof Rule.Named named) {
+    private static void write(RequestWriter out, CommitRule rule) {
+        if (rule instanceof CommitRule.Named named) {
             out.u8(3).text(named.name());
-        } else if (rule instanceof Rule.AtLeast atLeast) {
+        } else if (rule instanceof CommitRule.AtLeast atLeast) {
             out.u8(2).i32(atLeast.count());
         } else {
-            out.u8(rule instanceof Rule.Majority ? 1 : 0);
+            out.u8(rule instanceof CommitRule.Majority ? 1 : 0);
         }
     }
 
-    private static Rule readRule(RequestReader in) {
+    private static CommitRule readRule(RequestReader in) {
         int kind = in.u8();
         try {
             return switch (kind) {
-                case 0 -> Rule.all();
-                case 1 -> Rule.majority();
-                case 2 -> Rule.atLeast(in.i32(1, Integer.MAX_VALUE));
-                case 3 -> Rule.named(in.text(NAME_BYTES));
+                case 0 -> CommitRule.all();
+                case 1 -> CommitRule.majority();
+                case 2 -> CommitRule.atLeast(in.i32(1, Integer.MAX_VALUE));
+                case 3 -> CommitRule.named(in.text(NAME_BYTES));
                 default -> throw new MalformedException("rule of kind " + kind);
             };
         } catch (IllegalArgumentException e) {

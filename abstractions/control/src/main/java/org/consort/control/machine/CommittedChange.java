@@ -1,15 +1,15 @@
 package org.consort.control.machine;
 
 import java.util.Optional;
+import org.consort.control.ChangeExecution;
 import org.consort.control.Decision;
-import org.consort.control.Execution;
 
 /**
  * A committed change, kept for a handler that is registered later.
  *
  * @param decision empty for an inline change
  */
-record CommittedChange(Execution execution, Optional<Decision> decision) {
+record CommittedChange(ChangeExecution execution, Optional<Decision> decision) {
 
     int sizeBytes() {
         int results = decision.map(d -> d.results().size()).orElse(0);
@@ -23,7 +23,7 @@ record CommittedChange(Execution execution, Optional<Decision> decision) {
     }
 
     static CommittedChange read(RequestReader in) {
-        Execution execution = ValueCodec.execution(in);
+        ChangeExecution execution = ValueCodec.execution(in);
         return new CommittedChange(execution, in.u8() == 1 ? Optional.of(ValueCodec.decision(in)) : Optional.empty());
     }
 }

@@ -16,15 +16,15 @@ import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.control.Change;
 import org.consort.control.ChangeHandler;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
+import org.consort.control.DecisionFunction;
 import org.consort.control.Handler;
-import org.consort.control.Head;
 import org.consort.control.History;
-import org.consort.control.Judgement;
+import org.consort.control.HistoryHead;
 import org.consort.control.Result;
-import org.consort.control.Rule;
 
 /**
  * The {@link Control} that users call, on any thread and across all incarnations of the member. It turns calls into log
@@ -33,7 +33,7 @@ import org.consort.control.Rule;
 final class ControlApi implements Control {
 
     private static final History NOTHING_YET =
-            new History(new Head(0, "0".repeat(2 * HashChain.HASH_BYTES)), List.of());
+            new History(new HistoryHead(0, "0".repeat(2 * HashChain.HASH_BYTES)), List.of());
 
     private final Group group;
     private final LocalRegistry registry;
@@ -54,8 +54,8 @@ final class ControlApi implements Control {
     }
 
     @Override
-    public Registration register(String rule, Judgement judgement) {
-        Rule.named(rule);
+    public Registration register(String rule, DecisionFunction judgement) {
+        CommitRule.named(rule);
         return registry.register(rule, requireNonNull(judgement, "judgement"));
     }
 
@@ -117,7 +117,8 @@ final class ControlApi implements Control {
 
     @Override
     public Map<String, String> statistics() {
-        Head head = registry.serving().map(machine -> machine.chain().head()).orElse(NOTHING_YET.head());
+        HistoryHead head =
+                registry.serving().map(machine -> machine.chain().head()).orElse(NOTHING_YET.head());
         ControlCounters counters = registry.counters();
         Map<String, String> all = new TreeMap<>();
         all.put("control.history.count", String.valueOf(head.count()));
@@ -157,7 +158,7 @@ final class ControlApi implements Control {
 
     /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
     private CompletableFuture<Conclusion> notYet() {
-        return rejected(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.why());
+        return rejected(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail());
     }
 
     /** The immediate conclusion for the caller of a voted change; empty if the change is open. */

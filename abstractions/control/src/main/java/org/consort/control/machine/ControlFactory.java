@@ -5,13 +5,13 @@ import org.consort.Group;
 import org.consort.control.Control;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
 
 /** Provides peer-to-peer control to the host, as an OSGi service or from the class path. */
-@Component(service = AbstractionFactory.class, property = "consort.abstraction=" + ControlFactory.NAME)
-public final class ControlFactory implements AbstractionFactory {
+@Component(service = ModelFactory.class, property = "consort.abstraction=" + ControlFactory.NAME)
+public final class ControlFactory implements ModelFactory {
 
     private static final String WIRE = "1.0";
 

@@ -14,15 +14,15 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.View;
+import org.consort.control.ChangeExecution;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Decision;
-import org.consort.control.Execution;
 import org.consort.control.Result;
-import org.consort.control.Rule;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <em>decided</em> by the first event after which its rule is certain: a tally, a view that loses a target, the verdict of a
  * registered function, or the expiry that any member submits when its timer fires. So every change is decided eventually.
  */
-final class ControlStateMachine implements Abstraction {
+final class ControlStateMachine implements StateMachine {
 
     /** Kinds of entries: the first byte. */
     static final int INLINE = 1;
@@ -61,7 +61,7 @@ final class ControlStateMachine implements Abstraction {
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final ByteBuffer NO_RESULTS = ByteBuffer.allocate(0);
 
-    private final Context context;
+    private final StateMachineContext context;
     private final LocalRegistry registry;
     private final ControlCounters counters;
     private final MemberId self;
@@ -74,7 +74,7 @@ final class ControlStateMachine implements Abstraction {
     private int pendingBytes;
     private boolean serves;
 
-    ControlStateMachine(Context context, LocalRegistry registry, int historyRecords) {
+    ControlStateMachine(StateMachineContext context, LocalRegistry registry, int historyRecords) {
         this.context = context;
         this.registry = registry;
         this.counters = registry.counters();
@@ -85,7 +85,7 @@ final class ControlStateMachine implements Abstraction {
     }
 
     /** Any thread. */
-    Context context() {
+    StateMachineContext context() {
         return context;
     }
 
@@ -197,7 +197,7 @@ final class ControlStateMachine implements Abstraction {
         String type = InlineChangeCodec.readType(payload);
         Receipt receipt = new Receipt(entry.epoch(), entry.index());
         InlineChangeCodec.Done done =
-                handlerRegistry.inline(new Execution(type, payload.slice(), receipt, entry.sender()));
+                handlerRegistry.inline(new ChangeExecution(type, payload.slice(), receipt, entry.sender()));
         chain.append(
                 new HashChain.Facts(receipt, entry.index(), type, entry.sender(), Decision.Outcome.COMMITTED),
                 whole,
@@ -296,7 +296,7 @@ final class ControlStateMachine implements Abstraction {
     }
 
     private void judge(PendingChange change) {
-        if (change.proposal().rule() instanceof Rule.Named rule) {
+        if (change.proposal().rule() instanceof CommitRule.Named rule) {
             List<Result> results = change.results();
             registry.judgement(rule.name())
                     .ifPresent(judgement -> context.work(() -> {
@@ -333,7 +333,7 @@ final class ControlStateMachine implements Abstraction {
     private void ejectDissenters(PendingChange change, List<Result> results) {
         if (change.proposal().ejects()) {
             results.stream()
-                    .filter(r -> r.kind() == Result.Kind.DISSENTED)
+                    .filter(r -> r.kind() == Result.Kind.DIVERGED)
                     .forEach(r -> context.eject(
                             r.member(),
                             "its result of change " + change.receipt() + " of type '"

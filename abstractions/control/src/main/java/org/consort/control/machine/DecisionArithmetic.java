@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.control.CommitRule;
 import org.consort.control.Result;
-import org.consort.control.Rule;
 
 /** Computes the verdict from the results: stateless, and the same at every member. */
 final class DecisionArithmetic {
@@ -19,9 +19,9 @@ final class DecisionArithmetic {
      *
      * @param waitForAll whether to wait for all answers even if the outcome is certain
      */
-    static Optional<Boolean> verdict(Rule rule, boolean waitForAll, List<Result> results) {
-        int open = count(results, Result.Kind.SILENT);
-        if (rule instanceof Rule.Named || waitForAll && open > 0) {
+    static Optional<Boolean> verdict(CommitRule rule, boolean waitForAll, List<Result> results) {
+        int open = count(results, Result.Kind.NO_ANSWER);
+        if (rule instanceof CommitRule.Named || waitForAll && open > 0) {
             return Optional.empty();
         }
         int needed = needed(rule, results.size());
@@ -33,8 +33,9 @@ final class DecisionArithmetic {
     }
 
     /** Whether the answers received so far meet the rule. Always false for a registered function, which needs all answers. */
-    static boolean isMet(Rule rule, List<Result> results) {
-        return !(rule instanceof Rule.Named) && count(results, Result.Kind.SUCCEEDED) >= needed(rule, results.size());
+    static boolean isMet(CommitRule rule, List<Result> results) {
+        return !(rule instanceof CommitRule.Named)
+                && count(results, Result.Kind.SUCCEEDED) >= needed(rule, results.size());
     }
 
     static int count(List<Result> results, Result.Kind kind) {
@@ -54,15 +55,15 @@ final class DecisionArithmetic {
                 .findFirst();
         List<Result> marked = new ArrayList<>(results);
         marked.replaceAll(r -> r.kind() == Result.Kind.SUCCEEDED && !agreed.equals(Optional.of(r.value()))
-                ? new Result(r.member(), Result.Kind.DISSENTED, r.value(), "result differs from most")
+                ? new Result(r.member(), Result.Kind.DIVERGED, r.value(), "result differs from most")
                 : r);
         return marked;
     }
 
-    private static int needed(Rule rule, int targets) {
-        if (rule instanceof Rule.AtLeast atLeast) {
+    private static int needed(CommitRule rule, int targets) {
+        if (rule instanceof CommitRule.AtLeast atLeast) {
             return atLeast.count();
         }
-        return rule instanceof Rule.Majority ? targets / 2 + 1 : Math.max(1, targets);
+        return rule instanceof CommitRule.Majority ? targets / 2 + 1 : Math.max(1, targets);
     }
 }

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.consort.MemberId;
+import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
 import org.consort.control.Decision;
-import org.consort.control.Execution;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandlerRegistry {
 
-    private final Context context;
+    private final StateMachineContext context;
     private final LocalRegistry registry;
     private final ControlCounters counters;
     private final MemberId self;
@@ -40,7 +40,7 @@ final class HandlerRegistry {
     private volatile boolean superseded;
     private int backlogBytes;
 
-    HandlerRegistry(Context context, LocalRegistry registry) {
+    HandlerRegistry(StateMachineContext context, LocalRegistry registry) {
         this.context = context;
         this.registry = registry;
         this.counters = registry.counters();
@@ -104,7 +104,7 @@ final class HandlerRegistry {
     }
 
     /** Executes an inline change. The submitter gets the result, or the reason for the failure. */
-    InlineChangeCodec.Done inline(Execution execution) {
+    InlineChangeCodec.Done inline(ChangeExecution execution) {
         HandlerSlot slot = slot(execution.type());
         if (slot.handler().orElse(null) instanceof InlineHandler handler) {
             return run(handler, execution);
@@ -133,14 +133,14 @@ final class HandlerRegistry {
             return;
         }
         change.preparer(handler);
-        Execution execution = change.execution();
+        ChangeExecution execution = change.execution();
         post(change.proposal().scope(), () -> answer.accept(prepared(handler, execution)));
     }
 
     /** Lets the handler commit a decided change, or roll it back if it was prepared here. */
     void settle(PendingChange change, Decision decision) {
         String type = change.proposal().type();
-        Execution execution = change.execution();
+        ChangeExecution execution = change.execution();
         Optional<Handler> present = slot(type).handler();
         if (!(present.orElse(null) instanceof ChangeHandler handler)) {
             if (decision.committed()) {
@@ -255,7 +255,7 @@ final class HandlerRegistry {
         state.ifPresent(s -> handler.restore(ByteBuffer.wrap(s.join()).asReadOnlyBuffer()));
     }
 
-    private InlineChangeCodec.Done run(InlineHandler handler, Execution execution) {
+    private InlineChangeCodec.Done run(InlineHandler handler, ChangeExecution execution) {
         try {
             return new InlineChangeCodec.Done(true, resultOf(handler.apply(execution)));
         } catch (Exception | AssertionError e) {
@@ -269,7 +269,7 @@ final class HandlerRegistry {
         }
     }
 
-    private ByteBuffer prepared(ChangeHandler handler, Execution execution) {
+    private ByteBuffer prepared(ChangeHandler handler, ChangeExecution execution) {
         try {
             return TargetAnswer.succeeded(resultOf(handler.prepare(execution)));
         } catch (Throwable e) {
@@ -342,7 +342,7 @@ final class HandlerRegistry {
         return slot;
     }
 
-    private static Execution copy(Execution e) {
-        return new Execution(e.type(), TargetAnswer.copy(e.argument()), e.receipt(), e.origin());
+    private static ChangeExecution copy(ChangeExecution e) {
+        return new ChangeExecution(e.type(), TargetAnswer.copy(e.argument()), e.receipt(), e.origin());
     }
 }

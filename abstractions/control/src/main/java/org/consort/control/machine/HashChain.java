@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.control.Decision;
-import org.consort.control.Head;
 import org.consort.control.History;
+import org.consort.control.HistoryHead;
 import org.consort.control.HistoryRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +68,9 @@ final class HashChain {
     }
 
     /** The newest link as users see it. */
-    Head head() {
+    HistoryHead head() {
         Tip now = tip;
-        return new Head(now.count, hex(now.hash));
+        return new HistoryHead(now.count, hex(now.hash));
     }
 
     /** The links that are kept, oldest first, up to the tip. */
@@ -86,7 +86,7 @@ final class HashChain {
             records.add(new HistoryRecord(
                     link.number, f.receipt, f.decidedAt, f.type, f.origin, f.outcome, hex(link.hash)));
         }
-        return new History(new Head(now.count, hex(now.hash)), records);
+        return new History(new HistoryHead(now.count, hex(now.hash)), records);
     }
 
     /** Replaces this chain with that of another member. */

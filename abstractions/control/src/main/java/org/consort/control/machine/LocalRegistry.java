@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Registration;
 import org.consort.control.Conclusion;
+import org.consort.control.DecisionFunction;
 import org.consort.control.Handler;
-import org.consort.control.Judgement;
 import org.consort.control.Result;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class LocalRegistry {
     private final ControlCounters counters = new ControlCounters();
     private final HandlerExecutor executor = new HandlerExecutor();
     private final Map<String, RegisteredHandler> handlers = new ConcurrentHashMap<>();
-    private final Map<String, Judgement> judgements = new ConcurrentHashMap<>();
+    private final Map<String, DecisionFunction> judgements = new ConcurrentHashMap<>();
     private final Map<Long, CompletableFuture<Conclusion>> callers = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
     private volatile @Nullable ControlStateMachine serving;
@@ -80,7 +80,7 @@ final class LocalRegistry {
     }
 
     /** See {@link org.consort.control.Control#register(String, Judgement)}. */
-    Registration register(String rule, Judgement judgement) {
+    Registration register(String rule, DecisionFunction judgement) {
         if (judgements.putIfAbsent(rule, judgement) != null) {
             throw new IllegalStateException("rule '" + rule + "' is already registered; close its registration first");
         }
@@ -99,12 +99,12 @@ final class LocalRegistry {
         return registered.equals(handlers.get(registered.type()));
     }
 
-    Optional<Judgement> judgement(String name) {
+    Optional<DecisionFunction> judgement(String name) {
         return Optional.ofNullable(judgements.get(name));
     }
 
     /** Calls a decision function. If it throws, the change does not commit. */
-    boolean judge(Judgement judgement, List<Result> results) {
+    boolean judge(DecisionFunction judgement, List<Result> results) {
         try {
             return judgement.commits(results);
         } catch (Exception e) {

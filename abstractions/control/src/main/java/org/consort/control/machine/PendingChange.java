@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.consort.MemberId;
 import org.consort.Receipt;
+import org.consort.control.ChangeExecution;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
-import org.consort.control.Execution;
 import org.consort.control.Handler;
 import org.consort.control.Result;
-import org.consort.control.Rule;
 
 /** A change between its entry and its decision. Snapshots contain its replicated part; the rest is local to this member. */
 final class PendingChange {
@@ -72,8 +72,8 @@ final class PendingChange {
         return entry.duplicate();
     }
 
-    Execution execution() {
-        return new Execution(proposal.type(), proposal.argument(), receipt, origin);
+    ChangeExecution execution() {
+        return new ChangeExecution(proposal.type(), proposal.argument(), receipt, origin);
     }
 
     boolean conflictsWith(PendingChange other) {
@@ -104,7 +104,7 @@ final class PendingChange {
 
     /** Whether a registered function has to decide, and has all the answers that it needs. */
     boolean awaitsJudgement() {
-        return proposal.rule() instanceof Rule.Named && isComplete();
+        return proposal.rule() instanceof CommitRule.Named && isComplete();
     }
 
     /** Returns true the first time only. */

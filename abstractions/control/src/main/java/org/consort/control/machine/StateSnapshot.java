@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 
 /** Writes a {@link SavedState} after the handlers have run all earlier steps. */
 final class StateSnapshot implements Snapshot {

@@ -52,7 +52,7 @@ final class TargetState {
         }
         return lost
                 ? new Result(member, Result.Kind.LOST, Handler.EMPTY, "left the view before it answered")
-                : new Result(member, Result.Kind.SILENT, Handler.EMPTY, "no answer until the decision");
+                : new Result(member, Result.Kind.NO_ANSWER, Handler.EMPTY, "no answer until the decision");
     }
 
     void write(RequestWriter out) {

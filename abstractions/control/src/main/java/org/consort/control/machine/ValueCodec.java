@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Receipt;
+import org.consort.control.ChangeExecution;
 import org.consort.control.Decision;
-import org.consort.control.Execution;
 import org.consort.control.Result;
 
 /** Encodes values of the API in entries and snapshots. Readers throw {@link MalformedException}. */
@@ -50,7 +50,7 @@ final class ValueCodec {
         return new Member(ordinal, id, Map.of(), properties);
     }
 
-    static void execution(RequestWriter out, Execution execution) {
+    static void execution(RequestWriter out, ChangeExecution execution) {
         out.text(execution.type())
                 .i64(execution.receipt().epoch())
                 .i64(execution.receipt().index());
@@ -58,11 +58,11 @@ final class ValueCodec {
         out.bytes(execution.argument());
     }
 
-    static Execution execution(RequestReader in) {
+    static ChangeExecution execution(RequestReader in) {
         String type = in.text(ChangeProposal.NAME_BYTES);
         Receipt receipt = new Receipt(in.i64(), in.i64());
         MemberId origin = member(in);
-        return new Execution(type, ByteBuffer.wrap(in.array(Limits.ENTRY_BYTES)), receipt, origin);
+        return new ChangeExecution(type, ByteBuffer.wrap(in.array(Limits.ENTRY_BYTES)), receipt, origin);
     }
 
     static void result(RequestWriter out, Result result) {

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.control.Change;
+import org.consort.control.ChangeExecution;
+import org.consort.control.CommitRule;
 import org.consort.control.Control;
-import org.consort.control.Execution;
 import org.consort.control.InlineHandler;
-import org.consort.control.Rule;
 import org.consort.control.Target;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
 
@@ -21,7 +21,7 @@ class ControlContractTest extends AbstractionContract {
     private static final String INLINE = "inline";
 
     @Override
-    protected AbstractionFactory factory() {
+    protected ModelFactory factory() {
         return new ControlFactory();
     }
 
@@ -37,7 +37,7 @@ class ControlContractTest extends AbstractionContract {
         }
         RequestWriter out = new RequestWriter(64).u8(ControlStateMachine.CHANGE);
         ChangeScope scope = new ChangeScope(VOTED, java.util.Set.of("r" + random.below(3)));
-        new ChangeProposal(random.below(1000), false, false, 1000, scope, Target.all(), Rule.all(), argument)
+        new ChangeProposal(random.below(1000), false, false, 1000, scope, Target.all(), CommitRule.all(), argument)
                 .write(out);
         return ByteBuffer.wrap(out.toArray());
     }
@@ -65,7 +65,7 @@ class ControlContractTest extends AbstractionContract {
         }
 
         @Override
-        public ByteBuffer apply(Execution execution) {
+        public ByteBuffer apply(ChangeExecution execution) {
             sum += execution.argument().get();
             heard.accept(execution.receipt() + " " + sum);
             return EMPTY;

@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.ChangeHandler;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Decision;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 import org.consort.control.Result;
-import org.consort.control.Rule;
 import org.consort.control.Target;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +61,7 @@ class ControlTest {
         Change change = change("x").at(Target.members("a", "zoe"));
 
         assertEquals("ROLLED_BACK SUCCEEDED LOST", summary(decide(change)));
-        assertEquals("COMMITTED SUCCEEDED LOST", summary(decide(change.decidedBy(Rule.any()))));
+        assertEquals("COMMITTED SUCCEEDED LOST", summary(decide(change.decidedBy(CommitRule.any()))));
     }
 
     @Test
@@ -73,7 +73,7 @@ class ControlTest {
     void tells_a_type_missing_at_a_target_as_a_failed_result() {
         TestMember a = log.get("a");
         var registration = a.control().register("only-at-a", new Recorder(Recorder.LOOSE, "a"));
-        Decision decision = decide(Change.of("only-at-a", "x").decidedBy(Rule.any()));
+        Decision decision = decide(Change.of("only-at-a", "x").decidedBy(CommitRule.any()));
         registration.close();
 
         assertEquals("COMMITTED SUCCEEDED", summary(decision).substring(0, 19));
@@ -89,7 +89,7 @@ class ControlTest {
 
     @Test
     void decides_when_a_target_leaves_before_it_answered() {
-        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(Rule.majority()));
+        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(CommitRule.majority()));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
         log.get("a").settle();
@@ -103,7 +103,7 @@ class ControlTest {
 
     @Test
     void a_target_that_left_stays_lost_though_its_answer_comes_later() {
-        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(Rule.majority()));
+        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(CommitRule.majority()));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
         log.members.values().forEach(TestMember::settle);
@@ -128,7 +128,8 @@ class ControlTest {
         log.settle();
 
         assertEquals(
-                "EXPIRED SUCCEEDED SILENT SUCCEEDED", summary(conclusion.join().orThrow()));
+                "EXPIRED SUCCEEDED NO_ANSWER SUCCEEDED",
+                summary(conclusion.join().orThrow()));
         stuck.forEach(Runnable::run);
         log.settle();
         assertEquals(List.of("x"), recorder("b").rolledBack);
@@ -136,9 +137,10 @@ class ControlTest {
 
     @Test
     void marks_and_ejects_a_dissenter_when_asked_to() {
-        Decision decision = decide(change("differ@c").decidedBy(Rule.majority()).ejectingDissenters());
+        Decision decision =
+                decide(change("differ@c").decidedBy(CommitRule.majority()).ejectingDissenters());
 
-        assertEquals("COMMITTED SUCCEEDED SUCCEEDED DISSENTED", summary(decision));
+        assertEquals("COMMITTED SUCCEEDED SUCCEEDED DIVERGED", summary(decision));
         log.members.values().forEach(m -> assertEquals(List.of(log.get("c").self()), m.ejected()));
     }
 
@@ -152,17 +154,17 @@ class ControlTest {
                                         .filter(r -> r.kind() == Result.Kind.FAILED)
                                         .count()
                                 < 2);
-        Change named = change("fail@a").decidedBy(Rule.named("not-many-failures"));
+        Change named = change("fail@a").decidedBy(CommitRule.named("not-many-failures"));
 
         assertEquals("COMMITTED FAILED SUCCEEDED SUCCEEDED", summary(decide(named)));
         assertEquals(
                 "ROLLED_BACK FAILED FAILED SUCCEEDED",
-                summary(decide(change("fail@a fail@b").decidedBy(Rule.named("not-many-failures")))));
+                summary(decide(change("fail@a fail@b").decidedBy(CommitRule.named("not-many-failures")))));
     }
 
     @Test
     void expires_when_nobody_knows_the_function() {
-        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(Rule.named("unheard-of")));
+        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(CommitRule.named("unheard-of")));
         log.settle();
         assertFalse(conclusion.isDone());
         log.members.values().forEach(TestMember::fireTimers);
@@ -203,7 +205,7 @@ class ControlTest {
         TestMember b = log.get("b");
         for (int i = 0; i <= 2 * Limits.STEPS + 2; i++) {
             submit(Change.of(Recorder.CELLS, "k" + i + "=1")
-                    .decidedBy(Rule.any())
+                    .decidedBy(CommitRule.any())
                     .at(Target.members("a")));
             CompletableFuture<Conclusion> atB =
                     i == Limits.STEPS + 2 ? submit(change("x").at(Target.members("b"))) : new CompletableFuture<>();

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.consort.Group;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.Test;
 
 class HandlerExecutorTest {
@@ -65,7 +65,7 @@ class HandlerExecutorTest {
 
     @Test
     void a_plain_jvm_finds_the_model_and_its_settings_explain_themselves() {
-        AbstractionFactory factory = ServiceLoader.load(AbstractionFactory.class).stream()
+        ModelFactory factory = ServiceLoader.load(ModelFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .filter(f -> f.name().equals("control"))
                 .findFirst()

@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.consort.Outcome;
 import org.consort.control.Change;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Decision;
 import org.consort.control.History;
 import org.consort.control.Result;
-import org.consort.control.Rule;
 import org.consort.control.Target;
 import org.junit.jupiter.api.Test;
 
@@ -131,8 +131,13 @@ class InterleavingsTest {
             };
         }
 
-        private Rule rule() {
-            return List.of(Rule.all(), Rule.majority(), Rule.any(), Rule.atLeast(2), Rule.named("most"))
+        private CommitRule rule() {
+            return List.of(
+                            CommitRule.all(),
+                            CommitRule.majority(),
+                            CommitRule.any(),
+                            CommitRule.atLeast(2),
+                            CommitRule.named("most"))
                     .get(random.nextInt(5));
         }
 
@@ -248,7 +253,7 @@ class InterleavingsTest {
 
         /** A dissenter would show that conflicting changes overlapped, or that a joiner adopted another state. */
         private static void noDissent(Decision decision) {
-            assertEquals(0, DecisionArithmetic.count(decision.results(), Result.Kind.DISSENTED), decision.toString());
+            assertEquals(0, DecisionArithmetic.count(decision.results(), Result.Kind.DIVERGED), decision.toString());
         }
 
         private void sameState(TestMember a, TestMember b) {

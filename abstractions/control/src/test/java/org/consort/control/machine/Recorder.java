@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.consort.Registration;
+import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
 import org.consort.control.Decision;
-import org.consort.control.Execution;
 import org.consort.control.InlineHandler;
 
 /**
@@ -51,7 +51,7 @@ final class Recorder implements ChangeHandler {
     }
 
     @Override
-    public ByteBuffer prepare(Execution execution) {
+    public ByteBuffer prepare(ChangeExecution execution) {
         prepares++;
         String argument = text(execution.argument());
         String touched = type.equals(CELLS) ? key(argument) : "";
@@ -65,7 +65,7 @@ final class Recorder implements ChangeHandler {
     }
 
     @Override
-    public void commit(Execution execution, Decision decision) {
+    public void commit(ChangeExecution execution, Decision decision) {
         prepared.remove(execution.receipt().index());
         if (text(execution.argument()).contains("starve@" + member)) {
             throw new OutOfMemoryError("of the test");
@@ -74,7 +74,7 @@ final class Recorder implements ChangeHandler {
     }
 
     @Override
-    public void rollBack(Execution execution, Decision decision) {
+    public void rollBack(ChangeExecution execution, Decision decision) {
         prepared.remove(execution.receipt().index());
         rolledBack.add(text(execution.argument()));
     }
@@ -108,7 +108,7 @@ final class Recorder implements ChangeHandler {
         Recorder recorder = this;
         return new InlineHandler() {
             @Override
-            public ByteBuffer apply(Execution execution) {
+            public ByteBuffer apply(ChangeExecution execution) {
                 recorder.committed.add(text(execution.argument()));
                 return bytes(String.valueOf(recorder.committed.size()));
             }

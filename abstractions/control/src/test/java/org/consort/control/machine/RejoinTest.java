@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
 import org.consort.control.Change;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
-import org.consort.control.Rule;
 import org.junit.jupiter.api.Test;
 
 /** Registrations and calls of users whose member is declared dead and rejoins. */
@@ -27,7 +27,7 @@ class RejoinTest {
         TestMember c = rejoin("c");
         decide(Change.of(Recorder.LEDGER, "two"));
         decide(Change.of(Recorder.LINES, "two"));
-        Conclusion never = decide(Change.of(Recorder.LEDGER, "three").decidedBy(Rule.named("never")));
+        Conclusion never = decide(Change.of(Recorder.LEDGER, "three").decidedBy(CommitRule.named("never")));
 
         assertEquals(List.of("one", "two"), c.handler(Recorder.LEDGER).committed);
         assertEquals(List.of("one", "two"), c.handler(Recorder.LINES).committed);

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.control.Change;
+import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
+import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
-import org.consort.control.Execution;
-import org.consort.control.Rule;
 import org.consort.control.Target;
 
 /** Keeps one version number at every member; workers check a new one before anybody uses it. */
@@ -20,7 +20,7 @@ final class RollingUpgrade implements ChangeHandler {
     private volatile String version = "1.0";
 
     @Override
-    public ByteBuffer prepare(Execution execution) {
+    public ByteBuffer prepare(ChangeExecution execution) {
         String wanted = text(execution.argument());
         if (wanted.compareTo(version) <= 0) {
             throw new IllegalArgumentException(wanted + " is not newer than " + version);
@@ -29,7 +29,7 @@ final class RollingUpgrade implements ChangeHandler {
     }
 
     @Override
-    public void commit(Execution execution, Decision decision) {
+    public void commit(ChangeExecution execution, Decision decision) {
         version = text(execution.argument());
     }
 
@@ -46,7 +46,7 @@ final class RollingUpgrade implements ChangeHandler {
     /** Registers the handler: at every member, once, right after {@code join}. */
     static RollingUpgrade at(Group group) {
         RollingUpgrade handler = new RollingUpgrade();
-        group.abstraction(Control.class).register("upgrade", handler);
+        group.get(Control.class).register("upgrade", handler);
         return handler;
     }
 
@@ -54,9 +54,9 @@ final class RollingUpgrade implements ChangeHandler {
     static CompletableFuture<Conclusion> to(String version, Group group) {
         Change change = Change.of("upgrade", version)
                 .at(Target.where("role=worker"))
-                .decidedBy(Rule.majority())
+                .decidedBy(CommitRule.majority())
                 .within(Duration.ofSeconds(10));
-        return group.abstraction(Control.class).submit(change);
+        return group.get(Control.class).submit(change);
     }
 
     String version() {

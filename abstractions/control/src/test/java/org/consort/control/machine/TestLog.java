@@ -17,7 +17,7 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.spi.Slab;
-import org.consort.spi.abstraction.Entry;
+import org.consort.spi.model.Entry;
 import org.consort.spi.protocol.Tally;
 
 /**

@@ -17,18 +17,18 @@ import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.Reply;
 import org.consort.ReplyException;
-import org.consort.database.Committed;
+import org.consort.database.CommitResult;
 import org.consort.database.Database;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
+import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
-import org.consort.database.Reading;
-import org.consort.database.Refusal;
 import org.consort.database.Row;
-import org.consort.database.Session;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
+import org.consort.database.TransactionContext;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 
@@ -81,7 +81,7 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> compareAndPut(String table, Key key, long revision, byte[] value) {
+    public CompletableFuture<Reply<Long>> putIfRevision(String table, Key key, long revision, byte[] value) {
         if (revision < 0) {
             throw new IllegalArgumentException("revision " + revision
                     + " of a row: use that of the row that was read, or 0 if the row must not exist");
@@ -96,12 +96,12 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<Committed>> submit(Transaction transaction) {
+    public CompletableFuture<Reply<CommitResult>> submit(Transaction transaction) {
         return submit(RequestCodec.TRANSACTION, transaction);
     }
 
     /** @param kind of the entry */
-    CompletableFuture<Reply<Committed>> submit(int kind, Transaction transaction) {
+    CompletableFuture<Reply<CommitResult>> submit(int kind, Transaction transaction) {
         transaction.steps().forEach(step -> TableNames.check(step.table()));
         return limit.allows(store(), transaction.steps())
                 ? submit(RequestCodec.transaction(kind, transaction), ResponseCodec::committed)
@@ -109,27 +109,27 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> transact(Session.Body<T> body) {
+    public <T> CompletableFuture<Reply<T>> transact(TransactionContext.Body<T> body) {
         return interactive.transact(requireNonNull(body, "body"));
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> transact(LockRequest locks, Session.Body<T> body) {
+    public <T> CompletableFuture<Reply<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
         return interactive.transact(locks, requireNonNull(body, "body"));
     }
 
     @Override
-    public CompletableFuture<Reply<Grant>> lock(LockRequest request) {
+    public CompletableFuture<Reply<LockHandle>> lock(LockRequest request) {
         return lock(request, LockHold.Purpose.USER);
     }
 
-    CompletableFuture<Reply<Grant>> lock(LockRequest request, LockHold.Purpose purpose) {
+    CompletableFuture<Reply<LockHandle>> lock(LockRequest request, LockHold.Purpose purpose) {
         request.scopes().forEach(scope -> TableNames.check(scope.table()));
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return notYet();
         }
-        CompletableFuture<Reply<Grant>> granted = at.get().context().future();
+        CompletableFuture<Reply<LockHandle>> granted = at.get().context().future();
         long token = registry.register(granted);
         var unused = at.get()
                 .context()
@@ -145,12 +145,12 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> unlock(Grant grant) {
+    public CompletableFuture<Reply<Long>> unlock(LockHandle grant) {
         return write(RequestCodec.unlock(grant));
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> renew(Grant grant, Duration lease) {
+    public CompletableFuture<Reply<Long>> renew(LockHandle grant, Duration lease) {
         if (lease.compareTo(Duration.ofMillis(1)) < 0 || lease.compareTo(LockRequest.LONGEST) > 0) {
             throw new IllegalArgumentException(
                     "a lease of " + lease + ": use 1 ms to " + LockRequest.LONGEST.toDays() + " days");
@@ -176,17 +176,17 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public Reading now() {
+    public DatabaseSnapshot snapshot() {
         return SnapshotReads.now(rows());
     }
 
     @Override
-    public Reading at(long revision) {
+    public DatabaseSnapshot snapshotAt(long revision) {
         return SnapshotReads.at(rows(), revision);
     }
 
     @Override
-    public CompletableFuture<Reply<Reading>> latest() {
+    public CompletableFuture<Reply<DatabaseSnapshot>> linearizableSnapshot() {
         return linearizable(machine -> SnapshotReads.now(machine.state().store()));
     }
 
@@ -277,13 +277,13 @@ final class DatabaseApi implements Database {
     }
 
     private <T> CompletableFuture<Reply<T>> full() {
-        return CompletableFuture.completedFuture(new Reply.Refused<>(Refusal.QUOTA, limit.refusal(store())));
+        return CompletableFuture.completedFuture(new Reply.Refused<>(DatabaseError.QUOTA, limit.refusal(store())));
     }
 
     /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
     <T> CompletableFuture<Reply<T>> notYet() {
-        return CompletableFuture.completedFuture(
-                new Reply.Rejected<>(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.why()));
+        return CompletableFuture.completedFuture(new Reply.Rejected<>(
+                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail()));
     }
 
     /** The rows that can be read at this member. */
@@ -293,7 +293,7 @@ final class DatabaseApi implements Database {
             throw new ReplyException(new Reply.Rejected<>(
                     Outcome.Reason.NOT_A_MEMBER,
                     "this node has released its rows to make room for the group's, and does not have those yet: "
-                            + group.why()));
+                            + group.stateDetail()));
         }
         return state.store();
     }

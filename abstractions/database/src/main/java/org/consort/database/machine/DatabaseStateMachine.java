@@ -14,14 +14,14 @@ import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.View;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseError;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Refusal;
 import org.consort.database.TableInfo;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  * the next tick 100 ms after it has applied the last one. So the log's time is never faster than that member's clock, it
  * stops while nobody can write, and nothing expires earlier than promised.
  */
-final class DatabaseStateMachine implements Abstraction {
+final class DatabaseStateMachine implements StateMachine {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.TICK_MILLIS);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Context context;
+    private final StateMachineContext context;
     private final LocalRegistry registry;
     private final MemberId self;
     private final AtomicReference<@Nullable DatabaseState> restored = new AtomicReference<>();
@@ -47,14 +47,14 @@ final class DatabaseStateMachine implements Abstraction {
     private boolean isOldest;
     private long armed = -1;
 
-    DatabaseStateMachine(Context context, LocalRegistry registry) {
+    DatabaseStateMachine(StateMachineContext context, LocalRegistry registry) {
         this.context = context;
         this.registry = registry;
         this.self = context.group().self();
     }
 
     /** Any thread. */
-    Context context() {
+    StateMachineContext context() {
         return context;
     }
 
@@ -77,13 +77,15 @@ final class DatabaseStateMachine implements Abstraction {
             return act(in.u8(), entry, in);
         } catch (DeclinedException declined) {
             registry.counters().refused.increment();
-            if (declined.reason() == Refusal.DEADLOCK) {
+            if (declined.reason() == DatabaseError.DEADLOCK) {
                 registry.counters().deadlocks.increment();
             }
             return entry.isLocal() ? ResponseCodec.refused(declined.reason(), declined.detail()) : NOTHING;
         } catch (MalformedException e) {
             registry.counters().malformed.increment();
-            return entry.isLocal() ? ResponseCodec.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())) : NOTHING;
+            return entry.isLocal()
+                    ? ResponseCodec.refused(DatabaseError.MALFORMED, String.valueOf(e.getMessage()))
+                    : NOTHING;
         }
     }
 
@@ -168,11 +170,12 @@ final class DatabaseStateMachine implements Abstraction {
         }
         TableDirectory directory = state.store().directory();
         if (directory.lookUp(name) != null) {
-            throw new DeclinedException(Refusal.TABLE_EXISTS, "table '" + text + "' already exists");
+            throw new DeclinedException(DatabaseError.TABLE_EXISTS, "table '" + text + "' already exists");
         }
         if (directory.tables().size() >= Limits.TABLES) {
             throw new DeclinedException(
-                    Refusal.LIMIT, "there are " + Limits.TABLES + " tables, no more are possible: drop one first");
+                    DatabaseError.LIMIT,
+                    "there are " + Limits.TABLES + " tables, no more are possible: drop one first");
         }
         state.store().create(new Table(text, entry.index(), quota));
         return NOTHING;
@@ -191,7 +194,7 @@ final class DatabaseStateMachine implements Abstraction {
         in.done();
         if (!table.scopes.isEmpty()) {
             throw new DeclinedException(
-                    Refusal.LOCKED,
+                    DatabaseError.LOCKED,
                     "table '" + table.name + "' has locks that are held or waited for: release them first");
         }
         // What is left are transactions that wait for their turn.
@@ -199,7 +202,7 @@ final class DatabaseStateMachine implements Abstraction {
                 .filter(hold -> hold.scopes().stream().anyMatch(scope -> scope.table() == table))
                 .toList();
         turns.forEach(turn ->
-                tell(turn, new Reply.Refused<>(Refusal.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
+                tell(turn, new Reply.Refused<>(DatabaseError.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
         release(turns, receipt(entry));
         state.store().drop(table, entry.index());
         registry.watchers().wake(this);
@@ -285,9 +288,9 @@ final class DatabaseStateMachine implements Abstraction {
         return NOTHING;
     }
 
-    private static Reply<Grant> timedOut(LockHold hold) {
+    private static Reply<LockHandle> timedOut(LockHold hold) {
         return new Reply.Refused<>(
-                Refusal.TIMED_OUT, hold + " was not granted before its timeout: another lock still blocks it");
+                DatabaseError.TIMED_OUT, hold + " was not granted before its timeout: another lock still blocks it");
     }
 
     private ByteBuffer compact(RequestReader in) {
@@ -304,15 +307,15 @@ final class DatabaseStateMachine implements Abstraction {
         }
         LockTable.Passed passed = state.locks().release(gone, at, state.store().ticks());
         for (LockHold hold : passed.granted()) {
-            tell(hold, new Reply.Done<>(at, new Grant(hold.lock(), at)));
+            tell(hold, new Reply.Done<>(at, new LockHandle(hold.lock(), at)));
         }
         for (LockHold hold : passed.victims()) {
-            tell(hold, new Reply.Refused<>(Refusal.DEADLOCK, hold + " and others would wait for each other"));
+            tell(hold, new Reply.Refused<>(DatabaseError.DEADLOCK, hold + " and others would wait for each other"));
         }
         arm();
     }
 
-    private void tell(LockHold hold, Reply<Grant> reply) {
+    private void tell(LockHold hold, Reply<LockHandle> reply) {
         hold.caller.ifPresent(
                 caller -> context.complete(() -> registry.orphans().answer(caller, reply)));
         hold.caller = Optional.empty();

@@ -1,20 +1,20 @@
 package org.consort.database.machine;
 
-import org.consort.database.Refusal;
+import org.consort.database.DatabaseError;
 
 /** The database refuses a request before it has changed anything. This is an expected outcome, so the exception has no stack trace. */
 final class DeclinedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    private final Refusal reason;
+    private final DatabaseError reason;
 
-    DeclinedException(Refusal reason, String detail) {
+    DeclinedException(DatabaseError reason, String detail) {
         super(detail, null, false, false);
         this.reason = reason;
     }
 
-    Refusal reason() {
+    DatabaseError reason() {
         return reason;
     }
 

@@ -2,8 +2,8 @@ package org.consort.database.machine;
 
 import java.util.List;
 import org.consort.database.Key;
-import org.consort.database.Step;
 import org.consort.database.Transaction;
+import org.consort.database.TransactionStep;
 
 /**
  * Keeps the rows of all tables from taking more memory than a node can spare. It is checked where a write is submitted, not in the log, since members may differ
@@ -20,7 +20,7 @@ record HeapLimit(long bytes) {
     }
 
     /** The same for a transaction. Rows of deleted ranges count as if they stayed. */
-    boolean allows(RowStore store, List<Step> steps) {
+    boolean allows(RowStore store, List<TransactionStep> steps) {
         // A transaction has no more than this.
         return store.heapBytes() + 2 * Transaction.BYTES <= bytes
                 || allows(
@@ -38,14 +38,14 @@ record HeapLimit(long bytes) {
         return growth <= 0 || store.heapBytes() + growth <= bytes;
     }
 
-    private static long growth(RowStore store, Step step) {
-        if (step instanceof Step.Put put) {
+    private static long growth(RowStore store, TransactionStep step) {
+        if (step instanceof TransactionStep.Put put) {
             return growth(store, put.table(), put.key(), put.value().remaining());
         }
-        if (step instanceof Step.Add add) {
+        if (step instanceof TransactionStep.Add add) {
             return growth(store, add.table(), add.key(), Long.BYTES);
         }
-        return step instanceof Step.Delete delete ? -heapBytes(store, delete.table(), delete.key()) : 0;
+        return step instanceof TransactionStep.Delete delete ? -heapBytes(store, delete.table(), delete.key()) : 0;
     }
 
     private static long growth(RowStore store, String table, Key key, int valueBytes) {

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.database.Event;
 import org.consort.database.Key;
 import org.consort.database.Row;
-import org.consort.spi.abstraction.IntervalTree;
+import org.consort.database.RowEvent;
+import org.consort.spi.model.IntervalTree;
 
 /**
  * Reads the history for many watches, and passes each write on to those that it touches. The others cost nothing. Writes that
@@ -21,7 +21,7 @@ import org.consort.spi.abstraction.IntervalTree;
 final class HistoryReader {
 
     static final int AT_ONCE = 256;
-    private static final Event.Kind[] KINDS = {Event.Kind.PUT, Event.Kind.DELETED, Event.Kind.EXPIRED};
+    private static final RowEvent.Kind[] KINDS = {RowEvent.Kind.PUT, RowEvent.Kind.DELETED, RowEvent.Kind.EXPIRED};
 
     /** A key of a table. */
     record Place(String table, byte[] key) {
@@ -89,7 +89,7 @@ final class HistoryReader {
     /** Passes a write on. Returns false if it touches no watch. */
     private boolean report(RowVersion commit, WriteHistory history) {
         Set<Watcher> touched = new LinkedHashSet<>();
-        NavigableMap<Place, Event> events = new TreeMap<>(ORDER);
+        NavigableMap<Place, RowEvent> events = new TreeMap<>(ORDER);
         for (RowVersion version = commit; version != null; version = version.sibling) {
             Place place = new Place(version.versions.table.name, version.versions.key);
             List<Watcher> there = watchers.find(place, place);
@@ -106,10 +106,10 @@ final class HistoryReader {
         return !touched.isEmpty();
     }
 
-    private static Event event(RowVersion version) {
+    private static RowEvent event(RowVersion version) {
         Key key = Key.of(version.versions.key);
         Optional<Row> row = version.isRow() ? Optional.of(SnapshotReads.row(version)) : Optional.empty();
-        return new Event(key, KINDS[version.kind], row);
+        return new RowEvent(key, KINDS[version.kind], row);
     }
 
     /** This member has adopted a state of this revision. */

@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.consort.Receipt;
 import org.consort.Reply;
-import org.consort.database.Committed;
-import org.consort.database.Grant;
+import org.consort.database.CommitResult;
+import org.consort.database.DatabaseError;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Refusal;
-import org.consort.database.Session;
 import org.consort.database.Transaction;
+import org.consort.database.TransactionContext;
 
 /** Runs transactions whose bodies read before they decide what to write. All writes of a transaction become one log entry at the end. */
 final class InteractiveTransactions {
@@ -35,7 +35,7 @@ final class InteractiveTransactions {
     }
 
     /** Optimistic: checks at the commit that what was read has not changed, and starts again if it has. */
-    <T> CompletableFuture<Reply<T>> transact(Session.Body<T> body) {
+    <T> CompletableFuture<Reply<T>> transact(TransactionContext.Body<T> body) {
         return toldOf(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)));
     }
 
@@ -54,13 +54,13 @@ final class InteractiveTransactions {
     }
 
     private static <T> Reply<T> cancelled() {
-        return new Reply.Refused<>(Refusal.ABORTED, "the caller no longer waits for the transaction");
+        return new Reply.Refused<>(DatabaseError.BODY_FAILED, "the caller no longer waits for the transaction");
     }
 
     /** Requests a lock, and withdraws the request if the transaction ends before it is granted. */
-    private CompletableFuture<Reply<Grant>> request(
+    private CompletableFuture<Reply<LockHandle>> request(
             LockRequest locks, LockHold.Purpose purpose, CompletableFuture<?> end) {
-        CompletableFuture<Reply<Grant>> granted = api.lock(locks, purpose);
+        CompletableFuture<Reply<LockHandle>> granted = api.lock(locks, purpose);
         var unused = end.thenRun(() -> granted.cancel(false));
         return granted;
     }
@@ -70,15 +70,15 @@ final class InteractiveTransactions {
      *
      * @param isOver whether a commit has given it up, or found it expired
      */
-    private record Turn(Grant grant, Duration lease, AtomicBoolean isOver) {}
+    private record Turn(LockHandle grant, Duration lease, AtomicBoolean isOver) {}
 
     /**
      * Runs the body once, and again after a conflict. Before the second time, the transaction waits for its turn. So transactions do not disturb each other
      * again and again.
      */
     private <T> void attempt(Optional<Turn> turn, int left, Attempt<T> of) {
-        Transaction.Builder commit = Transaction.of();
-        turn.ifPresent(own -> commit.underAndUnlock(own.grant()));
+        Transaction.Builder commit = Transaction.builder();
+        turn.ifPresent(own -> commit.withLockThenUnlock(own.grant()));
         var unused = begin().thenAccept(begun -> {
             if (!(begun instanceof Reply.Done<Begun> done)) {
                 of.end().complete(begun.missed());
@@ -91,8 +91,8 @@ final class InteractiveTransactions {
                     of.end().complete(new Reply.Done<>(read, result));
                     return;
                 }
-                Consumer<Reply<Committed>> then = reply -> {
-                    if (left > 1 && !of.end().isDone() && reply.refusal().equals(Optional.of(Refusal.CONFLICT))) {
+                Consumer<Reply<CommitResult>> then = reply -> {
+                    if (left > 1 && !of.end().isDone() && reply.refusal().equals(Optional.of(DatabaseError.CONFLICT))) {
                         retry(turn, recorder, left - 1, of);
                     } else {
                         of.end().complete(reply.map(committed -> result));
@@ -110,12 +110,12 @@ final class InteractiveTransactions {
 
     /** The conditions of a commit make it safe, not its turn. So if the turn has expired, the commit is submitted again without it. */
     private void commit(
-            Transaction.Builder commit, TransactionRecorder recorder, Turn turn, Consumer<Reply<Committed>> then) {
+            Transaction.Builder commit, TransactionRecorder recorder, Turn turn, Consumer<Reply<CommitResult>> then) {
         submit(RequestCodec.TRANSACTION, commit, reply -> {
-            boolean expired = reply.refusal().equals(Optional.of(Refusal.STALE_TOKEN));
+            boolean expired = reply.refusal().equals(Optional.of(DatabaseError.STALE_TOKEN));
             turn.isOver().set(expired || reply.isDone());
             if (expired) {
-                Transaction.Builder withoutTurn = Transaction.of();
+                Transaction.Builder withoutTurn = Transaction.builder();
                 recorder.addTo(withoutTurn);
                 submit(RequestCodec.TRANSACTION, withoutTurn, then);
             } else {
@@ -140,7 +140,7 @@ final class InteractiveTransactions {
         LockRequest request = new LockRequest(scopes, Optional.of(lease), Optional.of(LONGEST_TURN), Optional.empty());
         var unused = request(request, LockHold.Purpose.TURN, of.end()).thenAccept(locked -> {
             Optional<Turn> turn = Optional.empty();
-            if (locked instanceof Reply.Done<Grant> done) {
+            if (locked instanceof Reply.Done<LockHandle> done) {
                 Turn own = new Turn(done.value(), lease, new AtomicBoolean());
                 turn = Optional.of(own);
                 var unusedToo = of.end().thenAccept(reply -> {
@@ -154,17 +154,17 @@ final class InteractiveTransactions {
     }
 
     /** Pessimistic: nobody else writes what it has locked, until its entry writes and unlocks. */
-    <T> CompletableFuture<Reply<T>> transact(LockRequest locks, Session.Body<T> body) {
+    <T> CompletableFuture<Reply<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
         return toldOf(end -> lock(locks, body, end));
     }
 
-    private <T> void lock(LockRequest locks, Session.Body<T> body, CompletableFuture<Reply<T>> end) {
+    private <T> void lock(LockRequest locks, TransactionContext.Body<T> body, CompletableFuture<Reply<T>> end) {
         var unused = request(locks, LockHold.Purpose.BODY, end).thenAccept(locked -> {
-            if (!(locked instanceof Reply.Done<Grant> done)) {
+            if (!(locked instanceof Reply.Done<LockHandle> done)) {
                 end.complete(locked.missed());
                 return;
             }
-            Grant grant = done.value();
+            LockHandle grant = done.value();
             var unusedToo = begin().thenAccept(begun -> {
                 if (begun instanceof Reply.Done<Begun> at) {
                     under(grant, locks, at.value(), new Attempt<>(body, end, end));
@@ -181,7 +181,8 @@ final class InteractiveTransactions {
      *
      * @param caller is done early if the caller has given up
      */
-    private record Attempt<T>(Session.Body<T> body, CompletableFuture<Reply<T>> end, CompletableFuture<?> caller) {
+    private record Attempt<T>(
+            TransactionContext.Body<T> body, CompletableFuture<Reply<T>> end, CompletableFuture<?> caller) {
 
         /** Ends the attempt if the caller has given up, and returns true then. */
         boolean endIfCancelled() {
@@ -193,8 +194,8 @@ final class InteractiveTransactions {
         }
     }
 
-    private <T> void under(Grant grant, LockRequest locks, Begun begun, Attempt<T> of) {
-        Transaction.Builder commit = Transaction.of().underAndUnlock(grant);
+    private <T> void under(LockHandle grant, LockRequest locks, Begun begun, Attempt<T> of) {
+        Transaction.Builder commit = Transaction.builder().withLockThenUnlock(grant);
         TransactionRecorder recorder = new TransactionRecorder(begun.reading(), commit, Optional.of(locks.scopes()));
         CompletableFuture<Reply<T>> end = new CompletableFuture<>();
         var unused = end.thenAccept(reply -> {
@@ -213,7 +214,7 @@ final class InteractiveTransactions {
     }
 
     /** Releases the lock. The caller never got the grant, so nobody else can release it. */
-    private void unlock(Grant grant) {
+    private void unlock(LockHandle grant) {
         registry.orphans().release(RequestCodec.unlock(grant));
     }
 
@@ -239,7 +240,9 @@ final class InteractiveTransactions {
                 result = of.body().run(recorder);
                 recorder.complete();
             } catch (Throwable e) {
-                of.end().complete(new Reply.Refused<>(Refusal.ABORTED, "the body of the transaction threw " + e));
+                of.end()
+                        .complete(new Reply.Refused<>(
+                                DatabaseError.BODY_FAILED, "the body of the transaction threw " + e));
                 return;
             }
             if (!of.endIfCancelled()) {
@@ -248,12 +251,12 @@ final class InteractiveTransactions {
         });
     }
 
-    private void submit(int kind, Transaction.Builder commit, Consumer<Reply<Committed>> then) {
+    private void submit(int kind, Transaction.Builder commit, Consumer<Reply<CommitResult>> then) {
         Transaction transaction;
         try {
-            transaction = commit.done();
+            transaction = commit.build();
         } catch (IllegalArgumentException e) {
-            then.accept(new Reply.Refused<>(Refusal.LIMIT, String.valueOf(e.getMessage())));
+            then.accept(new Reply.Refused<>(DatabaseError.LIMIT, String.valueOf(e.getMessage())));
             return;
         }
         var unused = api.submit(kind, transaction).thenAccept(then);

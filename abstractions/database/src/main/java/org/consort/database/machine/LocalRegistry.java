@@ -7,14 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Reply;
-import org.consort.database.Grant;
+import org.consort.database.LockHandle;
 import org.jspecify.annotations.Nullable;
 
 /** What this node keeps across the incarnations of its member: the serving state machine, callers that wait for locks, and watches. Thread-safe. */
 final class LocalRegistry {
 
     private final AtomicReference<@Nullable DatabaseStateMachine> serving = new AtomicReference<>();
-    private final Map<Long, CompletableFuture<Reply<Grant>>> callers = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<Reply<LockHandle>>> callers = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
     private final Watchers watchers = new Watchers(this);
     private final OrphanedLocks orphans = new OrphanedLocks(this);
@@ -58,13 +58,13 @@ final class LocalRegistry {
     }
 
     /** Registers a caller that waits for a lock, and returns its token. */
-    long register(CompletableFuture<Reply<Grant>> caller) {
+    long register(CompletableFuture<Reply<LockHandle>> caller) {
         long token = tokens.incrementAndGet();
         callers.put(token, caller);
         return token;
     }
 
-    Optional<CompletableFuture<Reply<Grant>>> takeCaller(long token) {
+    Optional<CompletableFuture<Reply<LockHandle>>> takeCaller(long token) {
         return Optional.ofNullable(callers.remove(token));
     }
 }

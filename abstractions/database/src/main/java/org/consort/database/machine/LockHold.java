@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.Reply;
-import org.consort.database.Grant;
+import org.consort.database.LockHandle;
 
 /** A request for locks, which is granted or waits. Group's thread. */
 final class LockHold implements Comparable<LockHold> {
@@ -44,7 +44,7 @@ final class LockHold implements Comparable<LockHold> {
     Purpose purpose = Purpose.USER;
 
     /** The caller that waits for it at this member. */
-    Optional<CompletableFuture<Reply<Grant>>> caller = Optional.empty();
+    Optional<CompletableFuture<Reply<LockHandle>>> caller = Optional.empty();
 
     LockHold(long lock, long owner, MemberId member) {
         this.lock = lock;

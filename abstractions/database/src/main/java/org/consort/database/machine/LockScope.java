@@ -3,8 +3,8 @@ package org.consort.database.machine;
 import java.util.Arrays;
 import java.util.Optional;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
 
 /**
  * One scope of a lock: a range of a table's keys.
@@ -44,6 +44,6 @@ record LockScope(LockHold hold, Table table, byte[] from, Optional<byte[]> to, b
     }
 
     LockRequest.Scope scope() {
-        return new LockRequest.Scope(table.name, new Range(Key.of(from), to.map(Key::of)), exclusive);
+        return new LockRequest.Scope(table.name, new KeyRange(Key.of(from), to.map(Key::of)), exclusive);
     }
 }

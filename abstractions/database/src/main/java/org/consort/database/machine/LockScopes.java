@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.consort.Registration;
-import org.consort.spi.abstraction.IntervalTree;
+import org.consort.spi.model.IntervalTree;
 
 /** The scopes of a table that are locked or waited for. Group's thread. */
 final class LockScopes {

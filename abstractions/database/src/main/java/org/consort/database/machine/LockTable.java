@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.Receipt;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseError;
+import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
-import org.consort.database.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,13 +59,13 @@ final class LockTable {
      *
      * @throws DeclinedException if it is not held any more, or not by this member
      */
-    LockHold held(Grant grant, MemberId by) {
+    LockHold held(LockHandle grant, MemberId by) {
         LockHold hold = holds.get(grant.lock());
         if (hold == null
                 || !hold.token().equals(Optional.of(grant.token()))
                 || !hold.member().equals(by)) {
             throw new DeclinedException(
-                    Refusal.STALE_TOKEN,
+                    DatabaseError.STALE_TOKEN,
                     "lock " + grant.lock() + " with token " + grant.token() + " is not held by " + by
                             + " any more: it was released, its lease expired, or its member rejoined; "
                             + "request it again");
@@ -82,16 +82,16 @@ final class LockTable {
     void request(LockHold hold, Receipt at, boolean waits, long ticks) {
         if (holds.size() >= Limits.LOCKS || scopes + hold.scopes().size() > Limits.SCOPES) {
             throw new DeclinedException(
-                    Refusal.LIMIT,
+                    DatabaseError.LIMIT,
                     "the group has " + holds.size() + " locks that are held or waited for: try later, or lock ranges");
         }
         boolean isBlocked = isBlocked(hold);
         if (isBlocked && !waits) {
-            throw new DeclinedException(Refusal.LOCKED, "blocked by " + blockers(hold, TOLD));
+            throw new DeclinedException(DatabaseError.LOCKED, "blocked by " + blockers(hold, TOLD));
         }
         if (isBlocked && closesCycle(hold)) {
             throw new DeclinedException(
-                    Refusal.DEADLOCK,
+                    DatabaseError.DEADLOCK,
                     "it would wait for " + blockers(hold, TOLD)
                             + ", and they for the locks that its owner holds: release those, and start again");
         }
@@ -272,7 +272,7 @@ final class LockTable {
             if (!table.scopes.isEmpty()
                     && table.scopes.anyOver(key, scope -> scope.hold().isHeld())) {
                 throw new DeclinedException(
-                        Refusal.LOCKED,
+                        DatabaseError.LOCKED,
                         "the row is locked in table '" + table.name + "': lock it, and write under that");
             }
         } else {
@@ -283,7 +283,7 @@ final class LockTable {
                             && scope.hold().owner() == owner
                             && scope.hold().isHeld())) {
                 throw new DeclinedException(
-                        Refusal.NOT_COVERED,
+                        DatabaseError.NOT_COVERED,
                         "no exclusive lock of this owner covers the row in table '" + table.name + "'");
             }
         }

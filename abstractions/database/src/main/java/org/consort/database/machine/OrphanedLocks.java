@@ -13,7 +13,7 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Reply;
-import org.consort.database.Grant;
+import org.consort.database.LockHandle;
 
 /**
  * Releases locks that this member holds or waits for, but that no caller needs any more. The serving state machine submits
@@ -44,7 +44,7 @@ final class OrphanedLocks {
     }
 
     /** Withdraws a request as soon as its caller cancels the future, or no longer waits for another reason. */
-    void releaseIfGivenUp(long lock, CompletableFuture<Reply<Grant>> caller) {
+    void releaseIfGivenUp(long lock, CompletableFuture<Reply<LockHandle>> caller) {
         var unused = caller.whenComplete((reply, gaveUp) -> {
             if (gaveUp != null) {
                 release(RequestCodec.abandon(lock));
@@ -53,8 +53,8 @@ final class OrphanedLocks {
     }
 
     /** Completes a caller's future. If that no longer waits, nobody would release the lock, so this does. */
-    void answer(CompletableFuture<Reply<Grant>> caller, Reply<Grant> reply) {
-        if (!caller.complete(reply) && reply instanceof Reply.Done<Grant> granted) {
+    void answer(CompletableFuture<Reply<LockHandle>> caller, Reply<LockHandle> reply) {
+        if (!caller.complete(reply) && reply instanceof Reply.Done<LockHandle> granted) {
             release(RequestCodec.abandon(granted.value().lock()));
         }
     }

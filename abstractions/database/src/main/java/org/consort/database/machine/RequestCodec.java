@@ -2,11 +2,11 @@ package org.consort.database.machine;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import org.consort.database.Grant;
 import org.consort.database.Key;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Step;
 import org.consort.database.Transaction;
+import org.consort.database.TransactionStep;
 
 /** Encodes requests as log entries; the first byte is the kind of request. {@link DatabaseStateMachine} reads them. */
 final class RequestCodec {
@@ -80,11 +80,11 @@ final class RequestCodec {
         return new RequestWriter(16).u8(COMPACT).i64(revision).done();
     }
 
-    static ByteBuffer unlock(Grant grant) {
+    static ByteBuffer unlock(LockHandle grant) {
         return new RequestWriter(32).u8(UNLOCK).grant(grant).done();
     }
 
-    static ByteBuffer renew(Grant grant, Duration lease) {
+    static ByteBuffer renew(LockHandle grant, Duration lease) {
         return new RequestWriter(40)
                 .u8(RENEW)
                 .grant(grant)
@@ -110,7 +110,7 @@ final class RequestCodec {
         RequestWriter out =
                 new RequestWriter(64 + 64 * request.scopes().size()).u8(LOCK).i64(token);
         out.i64(request.lease().map(Duration::toMillis).orElse(0L));
-        out.i64(request.patience().map(Duration::toMillis).orElse(-1L));
+        out.i64(request.timeout().map(Duration::toMillis).orElse(-1L));
         out.flag(request.with().isPresent());
         request.with().ifPresent(out::grant);
         out.u8(purpose.ordinal());
@@ -133,23 +133,23 @@ final class RequestCodec {
         return out.done();
     }
 
-    private static void step(RequestWriter out, Step step) {
-        if (step instanceof Step.IfRevision s) {
+    private static void step(RequestWriter out, TransactionStep step) {
+        if (step instanceof TransactionStep.IfRevision s) {
             out.u8(IF_REVISION).name(s.table()).key(s.key()).i64(s.revision());
-        } else if (step instanceof Step.IfValue s) {
+        } else if (step instanceof TransactionStep.IfValue s) {
             out.u8(IF_VALUE).name(s.table()).key(s.key()).array(s.value());
-        } else if (step instanceof Step.IfUnchanged s) {
+        } else if (step instanceof TransactionStep.IfUnchanged s) {
             out.u8(IF_UNCHANGED).name(s.table()).range(s.range()).i64(s.since());
-        } else if (step instanceof Step.Put s) {
+        } else if (step instanceof TransactionStep.Put s) {
             long millis = s.timeToLive().map(Duration::toMillis).orElse(0L);
             out.u8(PUT).name(s.table()).key(s.key()).i64(millis).array(s.value());
-        } else if (step instanceof Step.Delete s) {
+        } else if (step instanceof TransactionStep.Delete s) {
             out.u8(DELETE).name(s.table()).key(s.key());
-        } else if (step instanceof Step.DeleteRange s) {
+        } else if (step instanceof TransactionStep.DeleteRange s) {
             out.u8(DELETE_RANGE).name(s.table()).range(s.range());
-        } else if (step instanceof Step.Add s) {
+        } else if (step instanceof TransactionStep.Add s) {
             out.u8(ADD).name(s.table()).key(s.key()).i64(s.delta()).i64(s.least());
-        } else if (step instanceof Step.Get s) {
+        } else if (step instanceof TransactionStep.Get s) {
             out.u8(GET).name(s.table()).key(s.key());
         }
     }

@@ -5,8 +5,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.consort.Receipt;
-import org.consort.database.Grant;
 import org.consort.database.Key;
+import org.consort.database.LockHandle;
 
 /**
  * Reads what {@link RequestWriter} wrote. Checks each length before it allocates memory. Throws {@link MalformedException}
@@ -98,9 +98,9 @@ final class RequestReader {
         return new String(array(limitBytes), StandardCharsets.UTF_8);
     }
 
-    Grant grant() {
+    LockHandle grant() {
         long lock = i64();
-        return new Grant(lock, new Receipt(i64(), i64()));
+        return new LockHandle(lock, new Receipt(i64(), i64()));
     }
 
     boolean hasMore() {

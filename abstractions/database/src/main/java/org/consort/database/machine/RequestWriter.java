@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.consort.database.Grant;
 import org.consort.database.Key;
-import org.consort.database.Range;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 
 /** Writes little-endian numbers, texts and bytes into a growing buffer. {@link RequestReader} reads them. */
 final class RequestWriter {
@@ -53,7 +53,7 @@ final class RequestWriter {
         return raw(key);
     }
 
-    RequestWriter range(Range range) {
+    RequestWriter range(KeyRange range) {
         return key(range.from()).key(range.to().orElse(Key.FIRST));
     }
 
@@ -77,7 +77,7 @@ final class RequestWriter {
         return this;
     }
 
-    RequestWriter grant(Grant grant) {
+    RequestWriter grant(LockHandle grant) {
         return i64(grant.lock()).i64(grant.token().epoch()).i64(grant.token().index());
     }
 

@@ -8,13 +8,13 @@ import java.util.function.BiFunction;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
-import org.consort.database.Committed;
-import org.consort.database.Grant;
+import org.consort.database.CommitResult;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
-import org.consort.database.Refusal;
+import org.consort.database.LockHandle;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
-import org.consort.spi.abstraction.Abstraction;
+import org.consort.spi.model.StateMachine;
 
 /**
  * Encodes the state machine's responses to submitters, and turns them into replies for users. The first byte is the kind of
@@ -32,11 +32,11 @@ final class ResponseCodec {
 
     private static final ByteBuffer WAITS =
             ByteBuffer.wrap(new byte[] {WAITING}).asReadOnlyBuffer();
-    private static final Refusal[] REASONS = Refusal.values();
+    private static final DatabaseError[] REASONS = DatabaseError.values();
 
     private ResponseCodec() {}
 
-    static ByteBuffer refused(Refusal reason, String detail) {
+    static ByteBuffer refused(DatabaseError reason, String detail) {
         String told = detail.length() > DETAIL_CHARS ? detail.substring(0, DETAIL_CHARS) + " ..." : detail;
         return new RequestWriter(2 + told.length())
                 .u8(REFUSED)
@@ -51,7 +51,7 @@ final class ResponseCodec {
 
     static ByteBuffer rows(List<TransactionExecutor.Found> rows) {
         if (rows.isEmpty()) {
-            return Abstraction.NOTHING;
+            return StateMachine.NOTHING;
         }
         RequestWriter out = new RequestWriter(64 * rows.size()).u8(ROWS).i32(rows.size());
         for (TransactionExecutor.Found row : rows) {
@@ -74,13 +74,14 @@ final class ResponseCodec {
     }
 
     /** The reply to a transaction. */
-    static Reply<Committed> committed(Outcome outcome) {
-        return reply(outcome, (receipt, in) -> new Committed(receipt.index(), in.hasMore() ? readRows(in) : List.of()));
+    static Reply<CommitResult> committed(Outcome outcome) {
+        return reply(
+                outcome, (receipt, in) -> new CommitResult(receipt.index(), in.hasMore() ? readRows(in) : List.of()));
     }
 
     /** The reply to a request for locks that were granted at once. */
-    static Reply<Grant> granted(Outcome outcome) {
-        return reply(outcome, (receipt, in) -> new Grant(receipt.index(), receipt));
+    static Reply<LockHandle> granted(Outcome outcome) {
+        return reply(outcome, (receipt, in) -> new LockHandle(receipt.index(), receipt));
     }
 
     /** The reply for any outcome except an acknowledgement. */

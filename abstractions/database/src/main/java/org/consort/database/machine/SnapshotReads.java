@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Outcome;
 import org.consort.Reply;
 import org.consort.ReplyException;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
-import org.consort.database.Range;
-import org.consort.database.Reading;
-import org.consort.database.Refusal;
+import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +91,7 @@ final class SnapshotReads {
         WriteHistory.Pin pin = store.history().pin(revision);
         if (pin == null) {
             throw new ReplyException(new Reply.Refused<>(
-                    Refusal.COMPACTED,
+                    DatabaseError.COMPACTED,
                     "revision " + revision + " is not kept any more, the oldest is "
                             + store.history().floor()));
         }
@@ -99,7 +99,7 @@ final class SnapshotReads {
     }
 
     /** A reading that keeps its revision readable until it is closed. */
-    static final class Pinned implements Reading {
+    static final class Pinned implements DatabaseSnapshot {
         private final RowStore store;
         private final WriteHistory.Pin pin;
         private final AtomicBoolean closed = new AtomicBoolean();
@@ -122,7 +122,7 @@ final class SnapshotReads {
         }
 
         @Override
-        public List<Row> scan(String table, Range range, int limit) {
+        public List<Row> scan(String table, KeyRange range, int limit) {
             checkLimit(limit);
             List<Row> rows = new ArrayList<>();
             for (RowVersions versions : table(table)

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.consort.Receipt;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**

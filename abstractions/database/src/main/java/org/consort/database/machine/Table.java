@@ -6,7 +6,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.consort.database.Refusal;
+import org.consort.database.DatabaseError;
 import org.consort.database.TableInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +77,7 @@ final class Table {
     void checkQuota(long more) {
         if (more > 0 && bytes + more > quota) {
             throw new DeclinedException(
-                    Refusal.QUOTA,
+                    DatabaseError.QUOTA,
                     "table '" + name + "' has " + bytes + " of " + quota + " bytes, and " + more
                             + " more do not fit: delete rows, or raise its quota");
         }

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consort.database.Refusal;
-import org.consort.spi.Nearest;
+import org.consort.database.DatabaseError;
+import org.consort.spi.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 
 /** The tables. Entries look up their table by the bytes of its name, without converting them to a string; other threads use the string. */
@@ -69,9 +69,9 @@ final class TableDirectory {
     }
 
     DeclinedException missing(String name) {
-        String likest = String.join("', '", Nearest.to(name, byName.keySet()));
+        String likest = String.join("', '", NameSuggestions.to(name, byName.keySet()));
         return new DeclinedException(
-                Refusal.NO_SUCH_TABLE,
+                DatabaseError.NO_SUCH_TABLE,
                 "there is no table '" + name + "': "
                         + (likest.isEmpty() ? "create it first" : "nearest known: '" + likest + "'"));
     }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
-import org.consort.database.Refusal;
 import org.consort.database.Transaction;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +106,7 @@ final class TransactionExecutor {
         long since = in.i64();
         if (since < store.history().floor()) {
             throw new DeclinedException(
-                    Refusal.CONFLICT,
+                    DatabaseError.CONFLICT,
                     "what was written after revision " + since
                             + " is no longer in the history: read again, and commit sooner");
         }
@@ -141,7 +141,7 @@ final class TransactionExecutor {
                 rows.add(new RowKey(table, versions.key));
                 if (rows.size() > Transaction.RANGE_ROWS) {
                     throw new DeclinedException(
-                            Refusal.LIMIT,
+                            DatabaseError.LIMIT,
                             "the range has more than " + Transaction.RANGE_ROWS + " rows: delete them part by part");
                 }
             }
@@ -178,7 +178,7 @@ final class TransactionExecutor {
         foundBytes += rowKey.key().length + (value == null ? 0 : value.length);
         if (foundBytes > Transaction.BYTES) {
             throw new DeclinedException(
-                    Refusal.LIMIT, "it reads more than " + Transaction.BYTES + " bytes: read the rest by itself");
+                    DatabaseError.LIMIT, "it reads more than " + Transaction.BYTES + " bytes: read the rest by itself");
         }
         found.add(new Found(rowKey.key(), revisionOf(rowKey), value));
     }
@@ -257,6 +257,6 @@ final class TransactionExecutor {
 
     static DeclinedException conflict(Table table, byte[] key, String what) {
         return new DeclinedException(
-                Refusal.CONFLICT, "row " + Key.of(key) + " of table '" + table.name + "': " + what);
+                DatabaseError.CONFLICT, "row " + Key.of(key) + " of table '" + table.name + "': " + what);
     }
 }

@@ -10,26 +10,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
-import org.consort.database.Reading;
 import org.consort.database.Row;
-import org.consort.database.Session;
 import org.consort.database.Transaction;
+import org.consort.database.TransactionContext;
 
 /** Records what the body of a transaction reads and writes. Without locks, the commit checks that what was read has not changed. */
-final class TransactionRecorder implements Session {
+final class TransactionRecorder implements TransactionContext {
 
-    private final Reading reading;
+    private final DatabaseSnapshot reading;
     private final Transaction.Builder commit;
     private final Optional<List<LockRequest.Scope>> scopes;
     private final Map<String, TreeMap<Key, Optional<Row>>> written = new TreeMap<>();
     private final Map<String, Map<Key, Duration>> timesToLive = new TreeMap<>();
     private final Map<String, Map<Key, Long>> readRows = new TreeMap<>();
-    private final Map<String, List<Range>> readRanges = new TreeMap<>();
+    private final Map<String, List<KeyRange>> readRanges = new TreeMap<>();
 
-    TransactionRecorder(Reading reading, Transaction.Builder commit, Optional<List<LockRequest.Scope>> scopes) {
+    TransactionRecorder(
+            DatabaseSnapshot reading, Transaction.Builder commit, Optional<List<LockRequest.Scope>> scopes) {
         this.reading = reading;
         this.commit = commit;
         this.scopes = scopes;
@@ -42,7 +43,7 @@ final class TransactionRecorder implements Session {
 
     @Override
     public Optional<Row> get(String table, Key key) {
-        check(table, Range.only(key), false);
+        check(table, KeyRange.only(key), false);
         Optional<Row> own = writtenIn(table).get(key);
         if (own != null) {
             return own;
@@ -54,7 +55,7 @@ final class TransactionRecorder implements Session {
     }
 
     @Override
-    public List<Row> scan(String table, Range range, int limit) {
+    public List<Row> scan(String table, KeyRange range, int limit) {
         SnapshotReads.checkLimit(limit);
         check(table, range, false);
         TreeMap<Key, Optional<Row>> own = writtenIn(table);
@@ -71,41 +72,41 @@ final class TransactionRecorder implements Session {
         });
         List<Row> rows = all.values().stream().limit(limit).toList();
         // What comes after the last row of a full result does not matter.
-        Range read =
+        KeyRange read =
                 rows.size() < limit ? range : upTo(range, rows.get(limit - 1).key());
         readRanges.computeIfAbsent(table, t -> new ArrayList<>()).add(read);
         return rows;
     }
 
-    private static Range upTo(Range range, Key last) {
-        return new Range(range.from(), Range.only(last).to());
+    private static KeyRange upTo(KeyRange range, Key last) {
+        return new KeyRange(range.from(), KeyRange.only(last).to());
     }
 
     /** Where other transactions may disturb this one: what it has read and written. */
     List<LockRequest.Scope> touched() {
         List<LockRequest.Scope> all = new ArrayList<>();
         readRanges.forEach((table, ranges) -> ranges.forEach(range -> all.add(exclusive(table, range))));
-        readRows.forEach((table, rows) -> rows.keySet().forEach(key -> all.add(exclusive(table, Range.only(key)))));
+        readRows.forEach((table, rows) -> rows.keySet().forEach(key -> all.add(exclusive(table, KeyRange.only(key)))));
         written.forEach((table, rows) -> rows.keySet().stream()
                 .filter(key -> !readRows.getOrDefault(table, Map.of()).containsKey(key))
-                .forEach(key -> all.add(exclusive(table, Range.only(key)))));
+                .forEach(key -> all.add(exclusive(table, KeyRange.only(key)))));
         return all.size() <= LockRequest.SCOPES
                 ? all
                 : all.stream()
                         .map(LockRequest.Scope::table)
                         .distinct()
                         .limit(LockRequest.SCOPES)
-                        .map(table -> exclusive(table, Range.all()))
+                        .map(table -> exclusive(table, KeyRange.all()))
                         .toList();
     }
 
-    private static LockRequest.Scope exclusive(String table, Range range) {
+    private static LockRequest.Scope exclusive(String table, KeyRange range) {
         return new LockRequest.Scope(table, range, true);
     }
 
     @Override
     public void put(String table, Key key, byte[] value) {
-        check(table, Range.only(key), true);
+        check(table, KeyRange.only(key), true);
         writtenIn(table).put(key, Optional.of(new Row(key, ByteBuffer.wrap(value.clone()), 0)));
         timesToLiveIn(table).remove(key);
     }
@@ -118,7 +119,7 @@ final class TransactionRecorder implements Session {
 
     @Override
     public void delete(String table, Key key) {
-        check(table, Range.only(key), true);
+        check(table, KeyRange.only(key), true);
         writtenIn(table).put(key, Optional.empty());
     }
 
@@ -165,7 +166,7 @@ final class TransactionRecorder implements Session {
         return timesToLive.computeIfAbsent(table, t -> new TreeMap<>());
     }
 
-    private void check(String table, Range range, boolean writes) {
+    private void check(String table, KeyRange range, boolean writes) {
         boolean covered = scopes.isEmpty()
                 || scopes.get().stream()
                         .anyMatch(scope -> scope.table().equals(table)
@@ -177,7 +178,7 @@ final class TransactionRecorder implements Session {
         }
     }
 
-    private static boolean covers(Range outer, Range inner) {
+    private static boolean covers(KeyRange outer, KeyRange inner) {
         return outer.from().compareTo(inner.from()) <= 0
                 && (outer.to().isEmpty()
                         || inner.to().isPresent()

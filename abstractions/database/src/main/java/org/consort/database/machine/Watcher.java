@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Registration;
-import org.consort.database.Event;
+import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.database.machine.HistoryReader.Place;
-import org.consort.spi.abstraction.IntervalTree;
+import org.consort.spi.model.IntervalTree;
 
 /** One registration. Callback thread, except for {@link #close}. */
 final class Watcher {
@@ -56,9 +56,9 @@ final class Watcher {
     }
 
     /** Reports a write. */
-    void changed(long revision, NavigableMap<Place, Event> events) {
+    void changed(long revision, NavigableMap<Place, RowEvent> events) {
         if (isOpen() && watch.told() < revision) {
-            List<Event> own = List.copyOf(events.subMap(from, to).values());
+            List<RowEvent> own = List.copyOf(events.subMap(from, to).values());
             watch.told(revision);
             call(() -> listener.changed(revision, own));
         }

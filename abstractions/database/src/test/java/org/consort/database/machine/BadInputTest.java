@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.Reply;
 import org.consort.database.Database;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
-import org.consort.database.Refusal;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
@@ -38,7 +38,7 @@ class BadInputTest {
     @Test
     void a_table_that_is_not_there_is_refused_to_who_reads_too() {
         Reply<Optional<Row>> reply = cluster.settled(database.read("seat", KEY));
-        assertEquals(Optional.of(Refusal.NO_SUCH_TABLE), reply.refusal());
+        assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.refusal());
         assertTrue(reply.toString().contains("'seats'"), reply.toString());
         assertEquals(
                 Optional.empty(), cluster.settled(database.read("seats", KEY)).orThrow());
@@ -46,22 +46,22 @@ class BadInputTest {
 
     @Test
     void times_that_are_negative_or_without_end_are_said_at_once() {
-        Grant grant = cluster.settled(database.lock(LockRequest.exclusive("seats", KEY)))
+        LockHandle grant = cluster.settled(database.lock(LockRequest.exclusive("seats", KEY)))
                 .orThrow();
         for (Duration time : List.of(Duration.ofSeconds(-1), Duration.ZERO, ENDLESS)) {
             says("use 1 ms to 3650 days", () -> database.renew(grant, time));
-            says("use 1 ms to 3650 days", () -> Transaction.of().put("seats", KEY, new byte[1], time));
+            says("use 1 ms to 3650 days", () -> Transaction.builder().put("seats", KEY, new byte[1], time));
             says("days", () -> LockRequest.exclusive("seats", KEY).lease(time));
         }
-        says("days", () -> LockRequest.exclusive("seats", KEY).waitAtMost(Duration.ofMillis(-1)));
+        says("days", () -> LockRequest.exclusive("seats", KEY).timeout(Duration.ofMillis(-1)));
     }
 
     @Test
     void negative_revisions_are_said_at_once() {
-        says("or 0", () -> database.compareAndPut("seats", KEY, -1, new byte[1]));
-        says("or 0", () -> Transaction.of().ifRevision("seats", KEY, -1));
-        says("or 0", () -> Transaction.of().ifUnchanged("seats", Range.all(), -1));
-        says("the first is 1", () -> Watch.from(0, "seats", Range.all()));
+        says("or 0", () -> database.putIfRevision("seats", KEY, -1, new byte[1]));
+        says("or 0", () -> Transaction.builder().ifRevision("seats", KEY, -1));
+        says("or 0", () -> Transaction.builder().ifUnchanged("seats", KeyRange.all(), -1));
+        says("the first is 1", () -> Watch.from(0, "seats", KeyRange.all()));
     }
 
     @Test
@@ -71,7 +71,7 @@ class BadInputTest {
         assertNamed("value", () -> database.put("seats", KEY, null));
         assertNamed("key", () -> database.read("seats", null));
         assertNamed("body", () -> database.transact(null));
-        assertNamed("listener", () -> database.watch(Watch.of("seats", Range.all()), null));
+        assertNamed("listener", () -> database.watch(Watch.of("seats", KeyRange.all()), null));
         assertEquals(0, database.tables().get("seats").rows());
     }
 
@@ -80,8 +80,8 @@ class BadInputTest {
         cluster.settled(database.put("seats", KEY, new byte[1])).orThrow();
         var rows = database.transact(session -> {
             session.put("seats", Key.of("l"), new byte[1]);
-            assertThrows(IllegalArgumentException.class, () -> session.scan("seats", Range.all(), 0));
-            return session.scan("seats", Range.all(), Integer.MAX_VALUE).size();
+            assertThrows(IllegalArgumentException.class, () -> session.scan("seats", KeyRange.all(), 0));
+            return session.scan("seats", KeyRange.all(), Integer.MAX_VALUE).size();
         });
         assertEquals(2, cluster.settled(rows).orThrow());
     }

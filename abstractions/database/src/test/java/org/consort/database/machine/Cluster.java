@@ -18,7 +18,7 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.database.Database;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 import org.consort.testkit.abstraction.OrderedEntry;
 import org.consort.testkit.abstraction.RecordingContext;
 import org.consort.testkit.abstraction.StubGroup;

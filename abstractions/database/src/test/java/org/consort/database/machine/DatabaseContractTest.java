@@ -7,29 +7,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.Receipt;
 import org.consort.database.Database;
-import org.consort.database.Grant;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
 
 class DatabaseContractTest extends AbstractionContract {
 
     @Override
-    protected AbstractionFactory factory() {
+    protected ModelFactory factory() {
         return new DatabaseFactory();
     }
 
     @Override
     protected boolean register(Object api, Consumer<String> heard) {
-        ((Database) api).watch(Watch.of("t1", Range.all()), new WatchListener() {
+        ((Database) api).watch(Watch.of("t1", KeyRange.all()), new WatchListener() {
             @Override
-            public void changed(long revision, java.util.List<org.consort.database.Event> events) {
+            public void changed(long revision, java.util.List<org.consort.database.RowEvent> events) {
                 heard.accept(revision + " " + events);
             }
 
@@ -42,7 +42,7 @@ class DatabaseContractTest extends AbstractionContract {
     @Override
     protected Optional<CompletableFuture<?>> ask(Object api) {
         Database database = (Database) api;
-        return Optional.of(database.lock(LockRequest.exclusive("t1", Range.all())));
+        return Optional.of(database.lock(LockRequest.exclusive("t1", KeyRange.all())));
     }
 
     @Override
@@ -51,25 +51,25 @@ class DatabaseContractTest extends AbstractionContract {
         Key key = Key.of("k" + random.below(12));
         byte[] value = ("v" + random.any()).getBytes(java.nio.charset.StandardCharsets.UTF_8);
         // Locks that contract entries ask for have these as their numbers.
-        Grant grant = new Grant(random.between(2, 60), new Receipt(1, random.between(2, 60)));
+        LockHandle grant = new LockHandle(random.between(2, 60), new Receipt(1, random.between(2, 60)));
         LockHold.Purpose purpose = LockHold.Purpose.of(random.below(3));
         return switch (random.below(16)) {
             case 0, 1, 2 -> RequestCodec.create(table, random.between(500, 5_000));
             case 3 -> RequestCodec.putIf(table, key, random.below(2) == 0 ? 0 : random.below(60), value);
             case 4 -> RequestCodec.delete(table, key);
             case 5 ->
-                RequestCodec.transaction(Transaction.of()
+                RequestCodec.transaction(Transaction.builder()
                         .put(table, key, value, Duration.ofMillis(random.between(1, 500)))
                         .add(table, Key.of("n"), random.below(9), -5)
-                        .delete(table, Range.of("k1", "k3"))
-                        .done());
+                        .delete(table, KeyRange.of("k1", "k3"))
+                        .build());
             case 6 -> RequestCodec.lock(1, LockRequest.exclusive(table, key).lease(Duration.ofMillis(200)), purpose);
             case 7 ->
                 RequestCodec.lock(
                         2,
-                        LockRequest.shared(table, Range.from(key))
+                        LockRequest.shared(table, KeyRange.from(key))
                                 .and(LockRequest.exclusive(table, Key.of("z")))
-                                .waitAtMost(Duration.ofMillis(300)),
+                                .timeout(Duration.ofMillis(300)),
                         purpose);
             case 8 -> RequestCodec.unlock(grant);
             case 9 -> RequestCodec.tick(random.between(1, 12));

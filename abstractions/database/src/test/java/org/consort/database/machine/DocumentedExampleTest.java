@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consort.database.Event;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
-import org.consort.database.Refusal;
+import org.consort.database.LockHandle;
+import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.WatchListener;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,9 @@ class DocumentedExampleTest {
         Cluster cluster = new Cluster(3);
         cluster.settled(new SeatSale(cluster.at(0)).createTables());
         cluster.settled(cluster.at(0)
-                        .submit(Transaction.of().add("money", Key.of("ann"), 15).done()))
+                        .submit(Transaction.builder()
+                                .add("money", Key.of("ann"), 15)
+                                .build()))
                 .orThrow();
         SeatSale here = new SeatSale(cluster.at(1));
         SeatSale there = new SeatSale(cluster.at(2));
@@ -34,22 +36,22 @@ class DocumentedExampleTest {
 
         assertTrue(cluster.settled(here.sell("A1", "ann", 10)).isDone());
         assertEquals(
-                Optional.of(Refusal.CONFLICT),
+                Optional.of(DatabaseError.CONFLICT),
                 cluster.settled(there.sell("A1", "bob", 0)).refusal());
         assertEquals(
-                Optional.of(Refusal.CONFLICT),
+                Optional.of(DatabaseError.CONFLICT),
                 cluster.settled(there.sell("A2", "ann", 10)).refusal());
         assertEquals(
                 Optional.of(Key.of("A2")),
                 cluster.settled(there.sellAny("A", "bob")).orThrow());
-        Grant grant = cluster.settled(here.reserve("B")).orThrow();
+        LockHandle grant = cluster.settled(here.reserve("B")).orThrow();
         assertEquals(
-                Optional.of(Refusal.LOCKED),
+                Optional.of(DatabaseError.LOCKED),
                 cluster.settled(there.sell("B1", "bob", 0)).refusal());
         assertTrue(cluster.settled(here.sellReserved(grant, "B1", "ann")).isDone());
         cluster.tick(302);
         assertEquals(
-                Optional.of(Refusal.STALE_TOKEN),
+                Optional.of(DatabaseError.STALE_TOKEN),
                 cluster.settled(here.sellReserved(grant, "B2", "ann")).refusal());
 
         assertEquals(List.of(Key.of("A1"), Key.of("A2"), Key.of("B1")), sold);
@@ -58,7 +60,7 @@ class DocumentedExampleTest {
 
     private record Sold(List<Key> seats) implements WatchListener {
         @Override
-        public void changed(long revision, List<Event> events) {
+        public void changed(long revision, List<RowEvent> events) {
             events.forEach(event -> seats.add(event.key()));
         }
 

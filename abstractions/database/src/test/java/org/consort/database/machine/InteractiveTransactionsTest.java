@@ -11,10 +11,10 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.consort.Reply;
 import org.consort.database.Database;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Refusal;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +83,7 @@ class InteractiveTransactionsTest {
 
     @Test
     void a_cancelled_transaction_leaves_the_queue_and_does_not_run() {
-        Grant held = cluster.settled(b.lock(LOCK)).orThrow();
+        LockHandle held = cluster.settled(b.lock(LOCK)).orThrow();
         var waiting = a.transact(LOCK, session -> ++runs);
         cluster.settle();
 
@@ -127,7 +127,8 @@ class InteractiveTransactionsTest {
     void a_body_that_throws_a_plain_throwable_is_aborted_and_unlocks() {
         var failing = a.transact(LOCK, session -> throwUnchecked(new Throwable("planted")));
 
-        assertEquals(Optional.of(Refusal.ABORTED), cluster.settled(failing).refusal());
+        assertEquals(
+                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(failing).refusal());
         assertEquals(List.of(), cluster.settled(a.locks()).orThrow());
     }
 

@@ -17,12 +17,12 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.database.Database;
-import org.consort.database.Grant;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
-import org.consort.database.Refusal;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.testkit.sim.SeededRandom;
@@ -48,14 +48,14 @@ class LockTableTest {
 
     @Test
     void an_exclusive_lock_keeps_others_waiting_in_the_order_of_the_log() {
-        Grant first = lock(a, LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<Grant>> second = b.lock(LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<Grant>> third = c.lock(LockRequest.exclusive("t", Range.all()));
+        LockHandle first = lock(a, LockRequest.exclusive("t", X));
+        CompletableFuture<Reply<LockHandle>> second = b.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<Reply<LockHandle>> third = c.lock(LockRequest.exclusive("t", KeyRange.all()));
         cluster.settle();
         assertFalse(second.isDone() || third.isDone());
         cluster.settled(a.unlock(first)).orThrow();
         assertTrue(second.isDone() && !third.isDone());
-        Grant next = second.join().orThrow();
+        LockHandle next = second.join().orThrow();
         assertTrue(next.token().compareTo(first.token()) > 0, "the later token is not greater");
         cluster.settled(b.unlock(next)).orThrow();
         assertTrue(third.join().isDone());
@@ -63,10 +63,10 @@ class LockTableTest {
 
     @Test
     void shared_locks_are_held_together_and_an_exclusive_one_is_not_overtaken() {
-        Grant one = lock(a, LockRequest.shared("t", X));
-        Grant two = lock(b, LockRequest.shared("t", Range.of("a", "z")));
-        CompletableFuture<Reply<Grant>> writer = c.lock(LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<Grant>> late = a.lock(LockRequest.shared("t", X));
+        LockHandle one = lock(a, LockRequest.shared("t", X));
+        LockHandle two = lock(b, LockRequest.shared("t", KeyRange.of("a", "z")));
+        CompletableFuture<Reply<LockHandle>> writer = c.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<Reply<LockHandle>> late = a.lock(LockRequest.shared("t", X));
         cluster.settle();
         assertFalse(writer.isDone() || late.isDone());
         cluster.settled(a.unlock(one)).orThrow();
@@ -76,8 +76,8 @@ class LockTableTest {
 
     @Test
     void several_locks_are_granted_at_once_or_not_at_all() {
-        Grant y = lock(a, LockRequest.exclusive("t", Y));
-        CompletableFuture<Reply<Grant>> both =
+        LockHandle y = lock(a, LockRequest.exclusive("t", Y));
+        CompletableFuture<Reply<LockHandle>> both =
                 b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y)));
         cluster.settle();
         assertFalse(both.isDone());
@@ -85,40 +85,41 @@ class LockTableTest {
         cluster.settled(a.unlock(y)).orThrow();
         assertTrue(both.join().isDone());
         assertEquals(
-                Optional.of(Refusal.LOCKED),
+                Optional.of(DatabaseError.LOCKED),
                 cluster.settled(a.put("t", X, new byte[1])).refusal());
     }
 
     @Test
     void writes_under_a_lock_are_its_owners_alone() {
-        Grant grant = lock(a, LockRequest.exclusive("t", X).and(LockRequest.shared("t", Y)));
+        LockHandle grant = lock(a, LockRequest.exclusive("t", X).and(LockRequest.shared("t", Y)));
         assertEquals(
-                Optional.of(Refusal.LOCKED),
+                Optional.of(DatabaseError.LOCKED),
                 cluster.settled(b.put("t", X, new byte[1])).refusal());
         assertEquals(
-                Optional.of(Refusal.LOCKED), cluster.settled(b.delete("t", Y)).refusal());
+                Optional.of(DatabaseError.LOCKED),
+                cluster.settled(b.delete("t", Y)).refusal());
         assertTrue(under(a, grant, X).isDone());
-        assertEquals(Optional.of(Refusal.NOT_COVERED), under(a, grant, Y).refusal());
-        assertEquals(Optional.of(Refusal.STALE_TOKEN), under(b, grant, X).refusal());
+        assertEquals(Optional.of(DatabaseError.NOT_COVERED), under(a, grant, Y).refusal());
+        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), under(b, grant, X).refusal());
     }
 
     @Test
     void a_token_of_a_lock_that_was_released_is_refused_when_it_is_applied() {
-        Grant grant = lock(a, LockRequest.exclusive("t", X));
+        LockHandle grant = lock(a, LockRequest.exclusive("t", X));
         // Both are submitted at the same time: the log decides.
         var unlocked = a.unlock(grant);
-        var late =
-                a.submit(Transaction.of().put("t", X, new byte[1]).under(grant).done());
+        var late = a.submit(
+                Transaction.builder().put("t", X, new byte[1]).withLock(grant).build());
         cluster.settle();
         assertTrue(unlocked.join().isDone());
-        assertEquals(Optional.of(Refusal.STALE_TOKEN), late.join().refusal());
+        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), late.join().refusal());
         assertEquals(Optional.empty(), a.get("t", X));
     }
 
     @Test
     void a_lease_ends_in_the_time_of_the_log_and_its_token_with_it() {
-        Grant grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofMillis(300)));
-        CompletableFuture<Reply<Grant>> next = b.lock(LockRequest.exclusive("t", X));
+        LockHandle grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofMillis(300)));
+        CompletableFuture<Reply<LockHandle>> next = b.lock(LockRequest.exclusive("t", X));
         cluster.tick(3);
         assertFalse(next.isDone());
         cluster.settled(a.renew(grant, Duration.ofMillis(300))).orThrow();
@@ -126,24 +127,24 @@ class LockTableTest {
         assertFalse(next.isDone(), "the lease was renewed");
         cluster.tick(1);
         assertTrue(next.join().isDone());
-        assertEquals(Optional.of(Refusal.STALE_TOKEN), under(a, grant, X).refusal());
+        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), under(a, grant, X).refusal());
         assertTrue(under(b, next.join().orThrow(), X).isDone());
     }
 
     @Test
     void who_does_not_want_to_wait_is_told() {
         lock(a, LockRequest.exclusive("t", X));
-        var now = cluster.settled(b.lock(LockRequest.shared("t", X).waitAtMost(Duration.ZERO)));
-        assertEquals(Optional.of(Refusal.LOCKED), now.refusal());
-        var soon = b.lock(LockRequest.shared("t", X).waitAtMost(Duration.ofMillis(100)));
+        var now = cluster.settled(b.lock(LockRequest.shared("t", X).timeout(Duration.ZERO)));
+        assertEquals(Optional.of(DatabaseError.LOCKED), now.refusal());
+        var soon = b.lock(LockRequest.shared("t", X).timeout(Duration.ofMillis(100)));
         cluster.tick(3);
-        assertEquals(Optional.of(Refusal.TIMED_OUT), soon.join().refusal());
+        assertEquals(Optional.of(DatabaseError.TIMED_OUT), soon.join().refusal());
     }
 
     @Test
     void a_lock_whose_caller_has_given_up_passes_on() {
-        Grant grant = lock(a, LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<Grant>> cancelled = b.lock(LockRequest.exclusive("t", X));
+        LockHandle grant = lock(a, LockRequest.exclusive("t", X));
+        CompletableFuture<Reply<LockHandle>> cancelled = b.lock(LockRequest.exclusive("t", X));
         cluster.settle();
         cancelled.cancel(false);
         // This one gives up before its request is in the log.
@@ -152,7 +153,7 @@ class LockTableTest {
         assertEquals(1, cluster.settled(c.locks()).orThrow().size(), "nobody waits");
 
         // These are granted at the moment at which their callers give up.
-        CompletableFuture<Reply<Grant>> late = b.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<Reply<LockHandle>> late = b.lock(LockRequest.exclusive("t", X));
         cluster.settle();
         var unlocked = a.unlock(grant);
         late.complete(new Reply.Unknown<>("the caller has its own timeout"));
@@ -164,8 +165,8 @@ class LockTableTest {
 
     @Test
     void locks_of_a_member_that_leaves_pass_on() {
-        Grant grant = lock(a, LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<Grant>> next = b.lock(LockRequest.exclusive("t", X));
+        LockHandle grant = lock(a, LockRequest.exclusive("t", X));
+        CompletableFuture<Reply<LockHandle>> next = b.lock(LockRequest.exclusive("t", X));
         cluster.settle();
         cluster.crash(0);
         cluster.settle();
@@ -175,14 +176,14 @@ class LockTableTest {
 
     @Test
     void who_closes_a_cycle_is_the_victim_and_told_of_whom_it_would_wait_for() {
-        Grant x = lock(a, LockRequest.exclusive("t", X));
-        Grant y = lock(b, LockRequest.exclusive("t", Y));
-        CompletableFuture<Reply<Grant>> waits =
-                a.lock(LockRequest.exclusive("t", Y).heldWith(x));
+        LockHandle x = lock(a, LockRequest.exclusive("t", X));
+        LockHandle y = lock(b, LockRequest.exclusive("t", Y));
+        CompletableFuture<Reply<LockHandle>> waits =
+                a.lock(LockRequest.exclusive("t", Y).sameOwnerAs(x));
         cluster.settle();
-        Reply<Grant> victim =
-                cluster.settled(b.lock(LockRequest.exclusive("t", X).heldWith(y)));
-        assertEquals(Optional.of(Refusal.DEADLOCK), victim.refusal());
+        Reply<LockHandle> victim =
+                cluster.settled(b.lock(LockRequest.exclusive("t", X).sameOwnerAs(y)));
+        assertEquals(Optional.of(DatabaseError.DEADLOCK), victim.refusal());
         assertTrue(victim.toString().contains("lock " + x.lock() + " of m0"), victim.toString());
         assertFalse(waits.isDone());
         cluster.settled(b.unlock(y)).orThrow();
@@ -191,10 +192,10 @@ class LockTableTest {
 
     @Test
     void who_has_a_shared_lock_gets_the_exclusive_one_before_those_who_wait_for_it() {
-        Grant shared = lock(a, LockRequest.shared("t", X));
-        CompletableFuture<Reply<Grant>> waits = b.lock(LockRequest.exclusive("t", X));
+        LockHandle shared = lock(a, LockRequest.shared("t", X));
+        CompletableFuture<Reply<LockHandle>> waits = b.lock(LockRequest.exclusive("t", X));
         cluster.settle();
-        Grant exclusive = lock(a, LockRequest.exclusive("t", X).heldWith(shared));
+        LockHandle exclusive = lock(a, LockRequest.exclusive("t", X).sameOwnerAs(shared));
         assertTrue(under(a, exclusive, X).isDone());
         cluster.settled(a.unlock(shared)).orThrow();
         assertFalse(waits.isDone());
@@ -204,31 +205,33 @@ class LockTableTest {
 
     @Test
     void two_who_both_want_more_of_what_they_share_are_a_circle() {
-        Grant one = lock(a, LockRequest.shared("t", X));
-        Grant two = lock(b, LockRequest.shared("t", X));
-        CompletableFuture<Reply<Grant>> first =
-                a.lock(LockRequest.exclusive("t", X).heldWith(one));
-        Reply<Grant> second =
-                cluster.settled(b.lock(LockRequest.exclusive("t", X).heldWith(two)));
-        assertEquals(Optional.of(Refusal.DEADLOCK), second.refusal());
+        LockHandle one = lock(a, LockRequest.shared("t", X));
+        LockHandle two = lock(b, LockRequest.shared("t", X));
+        CompletableFuture<Reply<LockHandle>> first =
+                a.lock(LockRequest.exclusive("t", X).sameOwnerAs(one));
+        Reply<LockHandle> second =
+                cluster.settled(b.lock(LockRequest.exclusive("t", X).sameOwnerAs(two)));
+        assertEquals(Optional.of(DatabaseError.DEADLOCK), second.refusal());
         cluster.settled(b.unlock(two)).orThrow();
         assertTrue(first.join().isDone());
     }
 
     @Test
     void a_circle_that_a_release_closes_has_a_victim_too() {
-        Grant x = lock(a, LockRequest.shared("t", X));
-        Grant own = lock(a, LockRequest.exclusive("t", Key.of("own")));
-        Grant more = lock(a, LockRequest.exclusive("t", Key.of("more")).heldWith(x));
-        Grant q = lock(c, LockRequest.exclusive("t", Y));
-        Grant reader = lock(c, LockRequest.shared("t", X).heldWith(q));
+        LockHandle x = lock(a, LockRequest.shared("t", X));
+        LockHandle own = lock(a, LockRequest.exclusive("t", Key.of("own")));
+        LockHandle more = lock(a, LockRequest.exclusive("t", Key.of("more")).sameOwnerAs(x));
+        LockHandle q = lock(c, LockRequest.exclusive("t", Y));
+        LockHandle reader = lock(c, LockRequest.shared("t", X).sameOwnerAs(q));
         // b waits for X and Y; a goes before b, and waits for c's shared lock on X; c waits for a.
-        CompletableFuture<Reply<Grant>> w = b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y)));
-        CompletableFuture<Reply<Grant>> r = a.lock(LockRequest.exclusive("t", X).heldWith(x));
+        CompletableFuture<Reply<LockHandle>> w =
+                b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y)));
+        CompletableFuture<Reply<LockHandle>> r =
+                a.lock(LockRequest.exclusive("t", X).sameOwnerAs(x));
         cluster.settle();
-        Reply<Grant> cycle = cluster.settled(
-                c.lock(LockRequest.exclusive("t", Key.of("more")).heldWith(q)));
-        assertEquals(Optional.of(Refusal.DEADLOCK), cycle.refusal());
+        Reply<LockHandle> cycle = cluster.settled(
+                c.lock(LockRequest.exclusive("t", Key.of("more")).sameOwnerAs(q)));
+        assertEquals(Optional.of(DatabaseError.DEADLOCK), cycle.refusal());
         cluster.settled(a.unlock(x)).orThrow();
         cluster.settled(c.unlock(reader)).orThrow();
         cluster.settled(c.unlock(q)).orThrow();
@@ -254,7 +257,7 @@ class LockTableTest {
         assertEquals((byte) 2, cluster.settled(other).orThrow());
         assertEquals((byte) 20, c.get("t", X).orElseThrow().value().get());
         var outside = cluster.settled(a.transact(LockRequest.shared("t", X), session -> session.get("t", Y)));
-        assertEquals(Optional.of(Refusal.ABORTED), outside.refusal());
+        assertEquals(Optional.of(DatabaseError.BODY_FAILED), outside.refusal());
         assertEquals(List.of(), cluster.settled(a.locks()).orThrow(), "locks are left");
     }
 
@@ -281,21 +284,22 @@ class LockTableTest {
         var failed = a.transact(LockRequest.exclusive("t", X), session -> {
             throw new OutOfMemoryError("of the test");
         });
-        assertEquals(Optional.of(Refusal.ABORTED), cluster.settled(failed).refusal());
+        assertEquals(
+                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(failed).refusal());
         assertEquals(List.of(), cluster.settled(a.locks()).orThrow(), "locks are left");
     }
 
     @Test
     void who_has_thousands_in_his_way_is_told_of_the_first() {
-        var refused = ResponseCodec.refused(Refusal.LOCKED, "lock 1 of m0, ".repeat(10_000));
-        Reply<Grant> told = ResponseCodec.granted(new Outcome.Acknowledged(new Receipt(1, 1), refused));
-        assertEquals(Optional.of(Refusal.LOCKED), told.refusal());
+        var refused = ResponseCodec.refused(DatabaseError.LOCKED, "lock 1 of m0, ".repeat(10_000));
+        Reply<LockHandle> told = ResponseCodec.granted(new Outcome.Acknowledged(new Receipt(1, 1), refused));
+        assertEquals(Optional.of(DatabaseError.LOCKED), told.refusal());
     }
 
     @Test
     void a_joiner_knows_who_holds_and_who_waits() {
-        Grant grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofSeconds(1)));
-        CompletableFuture<Reply<Grant>> next = b.lock(LockRequest.exclusive("t", Range.all()));
+        LockHandle grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofSeconds(1)));
+        CompletableFuture<Reply<LockHandle>> next = b.lock(LockRequest.exclusive("t", KeyRange.all()));
         cluster.settle();
         cluster.join();
         Database joiner = cluster.at(3);
@@ -303,27 +307,28 @@ class LockTableTest {
         assertEquals(Optional.of(grant.token()), locks.get(0).token());
         assertEquals(List.of(grant.lock()), locks.get(1).waitsFor());
         assertEquals(
-                Optional.of(Refusal.LOCKED),
+                Optional.of(DatabaseError.LOCKED),
                 cluster.settled(joiner.put("t", X, new byte[1])).refusal());
         cluster.tick(11);
         assertTrue(next.join().isDone());
         assertEquals(
-                Optional.of(Refusal.LOCKED), cluster.settled(joiner.drop("t")).refusal());
+                Optional.of(DatabaseError.LOCKED),
+                cluster.settled(joiner.drop("t")).refusal());
     }
 
     /** Requests of all kinds come and go: some are given up, some time out, members leave with theirs. */
     @RepeatedTest(20)
     void nobody_waits_for_nothing(RepetitionInfo seed) {
         SeededRandom random = new SeededRandom(seed.getCurrentRepetition());
-        List<CompletableFuture<Reply<Grant>>> asked = new ArrayList<>();
+        List<CompletableFuture<Reply<LockHandle>>> asked = new ArrayList<>();
         for (int step = 0; step < 1_500; step++) {
             Database at = cluster.at(random.below(cluster.nodes.size()));
             int what = random.below(100);
             if (what < 50 || asked.isEmpty()) {
-                List<Grant> held = granted(asked);
+                List<LockHandle> held = granted(asked);
                 LockRequest request = anyRequest(random);
-                asked.add(
-                        at.lock(held.isEmpty() || random.chance(0.7) ? request : request.heldWith(random.pick(held))));
+                asked.add(at.lock(
+                        held.isEmpty() || random.chance(0.7) ? request : request.sameOwnerAs(random.pick(held))));
             } else if (what < 70) {
                 asked.remove(random.below(asked.size())).cancel(false);
             } else if (what < 95) {
@@ -343,7 +348,7 @@ class LockTableTest {
         }
     }
 
-    private static List<Grant> granted(List<CompletableFuture<Reply<Grant>>> asked) {
+    private static List<LockHandle> granted(List<CompletableFuture<Reply<LockHandle>>> asked) {
         return asked.stream()
                 .filter(each -> each.isDone() && each.join().isDone())
                 .map(each -> each.join().orThrow())
@@ -358,15 +363,15 @@ class LockTableTest {
                             ? LockRequest.shared("t", anyRange(random))
                             : LockRequest.exclusive("t", anyRange(random)));
         }
-        return random.chance(0.3) ? request.waitAtMost(Duration.ofMillis(100 * random.between(1, 20))) : request;
+        return random.chance(0.3) ? request.timeout(Duration.ofMillis(100 * random.between(1, 20))) : request;
     }
 
-    private static Range anyRange(SeededRandom random) {
+    private static KeyRange anyRange(SeededRandom random) {
         Key from = Key.of("k" + random.below(5));
         return switch (random.below(6)) {
-            case 0 -> Range.all();
-            case 1 -> Range.from(from);
-            default -> Range.only(from);
+            case 0 -> KeyRange.all();
+            case 1 -> KeyRange.from(from);
+            default -> KeyRange.only(from);
         };
     }
 
@@ -397,12 +402,14 @@ class LockTableTest {
                 next, locks.release(List.of(hold), new Receipt(1, 100_000), 0).granted());
     }
 
-    private Grant lock(Database at, LockRequest request) {
+    private LockHandle lock(Database at, LockRequest request) {
         return cluster.settled(at.lock(request)).orThrow();
     }
 
-    private Reply<?> under(Database at, Grant grant, Key key) {
-        return cluster.settled(at.submit(
-                Transaction.of().put("t", key, new byte[] {7}).under(grant).done()));
+    private Reply<?> under(Database at, LockHandle grant, Key key) {
+        return cluster.settled(at.submit(Transaction.builder()
+                .put("t", key, new byte[] {7})
+                .withLock(grant)
+                .build()));
     }
 }

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Reply;
-import org.consort.database.Committed;
+import org.consort.database.CommitResult;
 import org.consort.database.Database;
-import org.consort.database.Grant;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
-import org.consort.database.Range;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
@@ -28,13 +28,13 @@ record SeatSale(Database database) {
     }
 
     /** One log entry: all of it happens, or nothing. */
-    CompletableFuture<Reply<Committed>> sell(String seat, String buyer, long price) {
-        return database.submit(Transaction.of()
+    CompletableFuture<Reply<CommitResult>> sell(String seat, String buyer, long price) {
+        return database.submit(Transaction.builder()
                 .ifAbsent(SEATS, Key.of(seat))
                 .add(MONEY, Key.of(buyer), -price, 0)
                 .add(MONEY, Key.of("house"), price)
                 .put(SEATS, Key.of(seat), bytes(buyer))
-                .done());
+                .build());
     }
 
     /** Reads before it decides what to write; starts again if somebody else was faster. */
@@ -52,20 +52,20 @@ record SeatSale(Database database) {
     }
 
     /** Reserves a row of seats for a while. If this member pauses for too long, its grant is refused everywhere. */
-    CompletableFuture<Reply<Grant>> reserve(String row) {
-        return database.lock(LockRequest.exclusive(SEATS, Range.prefix(row)).lease(Duration.ofSeconds(30)));
+    CompletableFuture<Reply<LockHandle>> reserve(String row) {
+        return database.lock(LockRequest.exclusive(SEATS, KeyRange.prefix(row)).lease(Duration.ofSeconds(30)));
     }
 
-    CompletableFuture<Reply<Committed>> sellReserved(Grant grant, String seat, String buyer) {
-        return database.submit(Transaction.of()
+    CompletableFuture<Reply<CommitResult>> sellReserved(LockHandle grant, String seat, String buyer) {
+        return database.submit(Transaction.builder()
                 .put(SEATS, Key.of(seat), bytes(buyer))
-                .under(grant)
-                .done());
+                .withLock(grant)
+                .build());
     }
 
     /** Reports every seat that was sold before, as far as the history is kept, and every one from now on. */
     void tell(WatchListener listener) {
-        database.watch(Watch.from(1, SEATS, Range.all()), listener);
+        database.watch(Watch.from(1, SEATS, KeyRange.all()), listener);
     }
 
     Optional<String> owner(String seat) {

@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Reply;
 import org.consort.ReplyException;
-import org.consort.database.Committed;
+import org.consort.database.CommitResult;
 import org.consort.database.Database;
-import org.consort.database.Event;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
-import org.consort.database.Range;
-import org.consort.database.Reading;
-import org.consort.database.Refusal;
+import org.consort.database.KeyRange;
 import org.consort.database.Row;
+import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
@@ -55,23 +55,23 @@ class TablesTest {
     void a_table_that_is_not_there_is_refused_with_the_nearest_name() {
         cluster.settled(a.create("accounts")).orThrow();
         Reply<Long> reply = cluster.settled(a.put("acounts", Key.of("k"), new byte[1]));
-        assertEquals(Optional.of(Refusal.NO_SUCH_TABLE), reply.refusal());
+        assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.refusal());
         assertTrue(reply.toString().contains("'accounts"), reply.toString());
         assertEquals(
-                Optional.of(Refusal.TABLE_EXISTS),
+                Optional.of(DatabaseError.TABLE_EXISTS),
                 cluster.settled(b.create("t")).refusal());
     }
 
     @Test
     void compare_and_put_writes_only_what_it_has_seen() {
-        assertTrue(cluster.settled(a.compareAndPut("t", Key.of("k"), 0, bytes("1")))
+        assertTrue(cluster.settled(a.putIfRevision("t", Key.of("k"), 0, bytes("1")))
                 .isDone());
         long revision = a.get("t", Key.of("k")).orElseThrow().revision();
         assertEquals(
-                Optional.of(Refusal.CONFLICT),
-                cluster.settled(b.compareAndPut("t", Key.of("k"), 0, bytes("2")))
+                Optional.of(DatabaseError.CONFLICT),
+                cluster.settled(b.putIfRevision("t", Key.of("k"), 0, bytes("2")))
                         .refusal());
-        assertTrue(cluster.settled(b.compareAndPut("t", Key.of("k"), revision, bytes("3")))
+        assertTrue(cluster.settled(b.putIfRevision("t", Key.of("k"), revision, bytes("3")))
                 .isDone());
         assertEquals("3", a.get("t", Key.of("k")).orElseThrow().text());
     }
@@ -92,14 +92,14 @@ class TablesTest {
         put("k", "old");
         cluster.settled(a.drop("t")).orThrow();
         cluster.settled(a.create("t")).orThrow();
-        cluster.settled(a.compareAndPut("t", Key.of("k"), 0, bytes("new"))).orThrow();
+        cluster.settled(a.putIfRevision("t", Key.of("k"), 0, bytes("new"))).orThrow();
         assertEquals("new", b.get("t", Key.of("k")).orElseThrow().text());
         assertEquals(1, scanned());
     }
 
     private int scanned() {
-        try (Reading now = b.now()) {
-            return now.scan("t", Range.all(), 10).size();
+        try (DatabaseSnapshot now = b.snapshot()) {
+            return now.scan("t", KeyRange.all(), 10).size();
         }
     }
 
@@ -109,7 +109,7 @@ class TablesTest {
         assertThrows(IllegalArgumentException.class, () -> a.put("t", Key.FIRST, new byte[1]));
         assertThrows(IllegalArgumentException.class, () -> a.put("no name", Key.of("k"), new byte[1]));
         assertThrows(IllegalArgumentException.class, () -> Key.of(new byte[1025]));
-        assertThrows(IllegalArgumentException.class, () -> Range.of("b", "a"));
+        assertThrows(IllegalArgumentException.class, () -> KeyRange.of("b", "a"));
         assertThrows(IllegalArgumentException.class, () -> a.create("u", 0));
     }
 
@@ -134,17 +134,21 @@ class TablesTest {
         }
         Key next = Key.of((long) rows);
         Reply<Long> full = cluster.settled(b.put("t", next, value));
-        assertEquals(Optional.of(Refusal.QUOTA), full.refusal());
+        assertEquals(Optional.of(DatabaseError.QUOTA), full.refusal());
         assertTrue(full.toString().contains("database.limit.bytes"), full.toString());
         assertEquals(
-                Optional.of(Refusal.QUOTA),
-                cluster.settled(b.compareAndPut("t", next, 0, value)).refusal());
-        Transaction more = Transaction.of().put("u", next, value).done();
-        assertEquals(Optional.of(Refusal.QUOTA), cluster.settled(b.submit(more)).refusal());
+                Optional.of(DatabaseError.QUOTA),
+                cluster.settled(b.putIfRevision("t", next, 0, value)).refusal());
+        Transaction more = Transaction.builder().put("u", next, value).build();
+        assertEquals(
+                Optional.of(DatabaseError.QUOTA),
+                cluster.settled(b.submit(more)).refusal());
 
         cluster.settled(b.put("t", Key.of(0L), value)).orThrow();
-        Transaction instead =
-                Transaction.of().delete("t", Key.of(0L)).put("u", next, value).done();
+        Transaction instead = Transaction.builder()
+                .delete("t", Key.of(0L))
+                .put("u", next, value)
+                .build();
         cluster.settled(b.submit(instead)).orThrow();
         cluster.settled(b.delete("u", next)).orThrow();
         cluster.settled(b.put("t", next, value)).orThrow();
@@ -187,7 +191,7 @@ class TablesTest {
         put("job1", "x");
         put("job2", "x");
         var taken = a.transact(session -> {
-            Row first = session.scan("t", Range.all(), 1).get(0);
+            Row first = session.scan("t", KeyRange.all(), 1).get(0);
             session.delete("t", first.key());
             // Another member appends a row before this is committed.
             var unused = b.put("t", Key.of("job3"), bytes("x"));
@@ -201,12 +205,13 @@ class TablesTest {
 
     @Test
     void adding_to_a_number_keeps_its_time_to_live() {
-        cluster.settled(a.submit(Transaction.of()
+        cluster.settled(a.submit(Transaction.builder()
                         .put("t", Key.of("n"), new byte[8], Duration.ofMillis(500))
                         .add("t", Key.of("n"), 1, 0)
-                        .done()))
+                        .build()))
                 .orThrow();
-        cluster.settled(a.submit(Transaction.of().add("t", Key.of("n"), 1, 0).done()))
+        cluster.settled(a.submit(
+                        Transaction.builder().add("t", Key.of("n"), 1, 0).build()))
                 .orThrow();
         assertEquals(1, scanned());
         cluster.tick(7);
@@ -217,62 +222,64 @@ class TablesTest {
     void a_reading_shows_one_revision_while_others_write() {
         put("a", "1");
         long before = put("b", "1");
-        try (Reading reading = a.now()) {
+        try (DatabaseSnapshot reading = a.snapshot()) {
             put("a", "2");
             put("c", "2");
             cluster.settled(a.delete("t", Key.of("b"))).orThrow();
             assertEquals(before, reading.revision());
             assertEquals(
                     List.of("1", "1"),
-                    reading.scan("t", Range.all(), 10).stream().map(Row::text).toList());
+                    reading.scan("t", KeyRange.all(), 10).stream()
+                            .map(Row::text)
+                            .toList());
         }
-        try (Reading earlier = b.at(before);
-                Reading now = b.now()) {
-            assertEquals(2, earlier.scan("t", Range.all(), 10).size());
+        try (DatabaseSnapshot earlier = b.snapshotAt(before);
+                DatabaseSnapshot now = b.snapshot()) {
+            assertEquals(2, earlier.scan("t", KeyRange.all(), 10).size());
             assertEquals(
                     List.of("2", "2"),
-                    now.scan("t", Range.all(), 10).stream().map(Row::text).toList());
-            assertEquals(1, now.scan("t", Range.of("b", "d"), 10).size());
+                    now.scan("t", KeyRange.all(), 10).stream().map(Row::text).toList());
+            assertEquals(1, now.scan("t", KeyRange.of("b", "d"), 10).size());
         }
     }
 
     @Test
     void what_was_compacted_is_not_read_and_what_is_pinned_is() {
         long old = put("a", "1");
-        Reading pinned = a.at(old);
+        DatabaseSnapshot pinned = a.snapshotAt(old);
         long next = put("a", "2");
         cluster.settled(a.compact(next)).orThrow();
         assertEquals("1", pinned.get("t", Key.of("a")).orElseThrow().text());
-        ReplyException why = assertThrows(ReplyException.class, () -> a.at(old));
-        assertEquals(Optional.of(Refusal.COMPACTED), why.refusal());
+        ReplyException why = assertThrows(ReplyException.class, () -> a.snapshotAt(old));
+        assertEquals(Optional.of(DatabaseError.COMPACTED), why.refusal());
         pinned.close();
         assertThrows(IllegalStateException.class, () -> pinned.get("t", Key.of("a")));
-        assertThrows(ReplyException.class, () -> a.at(next + 1000));
+        assertThrows(ReplyException.class, () -> a.snapshotAt(next + 1000));
     }
 
     @Test
     void a_transaction_does_all_or_nothing() {
-        cluster.settled(a.submit(Transaction.of()
+        cluster.settled(a.submit(Transaction.builder()
                         .add("t", Key.of("x"), 100)
                         .add("t", Key.of("y"), 5)
-                        .done()))
+                        .build()))
                 .orThrow();
-        Transaction transfer = Transaction.of()
+        Transaction transfer = Transaction.builder()
                 .add("t", Key.of("x"), 10)
                 .add("t", Key.of("y"), -10, 0)
-                .done();
+                .build();
         assertEquals(
-                Optional.of(Refusal.CONFLICT),
+                Optional.of(DatabaseError.CONFLICT),
                 cluster.settled(b.submit(transfer)).refusal());
         assertEquals(100, b.get("t", Key.of("x")).orElseThrow().number());
 
-        Committed done = cluster.settled(b.submit(Transaction.of()
+        CommitResult done = cluster.settled(b.submit(Transaction.builder()
                         .ifAbsent("t", Key.of("z"))
                         .add("t", Key.of("x"), -10, 0)
                         .add("t", Key.of("y"), 10)
-                        .delete("t", Range.only(Key.of("x")))
+                        .delete("t", KeyRange.only(Key.of("x")))
                         .get("t", Key.of("x"))
-                        .done()))
+                        .build()))
                 .orThrow();
         assertEquals(90, done.rows().get(0).orElseThrow().number());
         assertEquals(15, done.rows().get(1).orElseThrow().number());
@@ -284,14 +291,15 @@ class TablesTest {
     @Test
     void a_range_that_was_written_since_is_a_conflict() {
         long before = put("a", "1");
-        Transaction check = Transaction.of()
-                .ifUnchanged("t", Range.of("a", "c"), before)
+        Transaction check = Transaction.builder()
+                .ifUnchanged("t", KeyRange.of("a", "c"), before)
                 .put("t", Key.of("sum"), bytes("1"))
-                .done();
+                .build();
         assertTrue(cluster.settled(a.submit(check)).isDone());
         put("b", "1");
         assertEquals(
-                Optional.of(Refusal.CONFLICT), cluster.settled(a.submit(check)).refusal());
+                Optional.of(DatabaseError.CONFLICT),
+                cluster.settled(a.submit(check)).refusal());
     }
 
     @Test
@@ -320,14 +328,15 @@ class TablesTest {
             session.put("t", Key.of("c"), bytes("2"));
             session.delete("t", Key.of("a"));
             assertEquals(Optional.empty(), b.get("t", Key.of("c")));
-            return session.scan("t", Range.all(), 10).stream().map(Row::key).toList();
+            return session.scan("t", KeyRange.all(), 10).stream().map(Row::key).toList();
         });
         assertEquals(List.of(Key.of("b"), Key.of("c")), cluster.settled(done).orThrow());
         var thrown = a.<Integer>transact(session -> {
             session.put("t", Key.of("d"), bytes("2"));
             throw new IllegalStateException("planted");
         });
-        assertEquals(Optional.of(Refusal.ABORTED), cluster.settled(thrown).refusal());
+        assertEquals(
+                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(thrown).refusal());
         assertEquals(Optional.empty(), a.get("t", Key.of("d")));
     }
 
@@ -338,7 +347,7 @@ class TablesTest {
             cluster.settled(a.put("small", Key.of("k" + i), new byte[50])).orThrow();
         }
         Reply<Long> full = cluster.settled(a.put("small", Key.of("k3"), new byte[50]));
-        assertEquals(Optional.of(Refusal.QUOTA), full.refusal());
+        assertEquals(Optional.of(DatabaseError.QUOTA), full.refusal());
         cluster.settled(a.delete("small", Key.of("k0"))).orThrow();
         cluster.settled(a.put("small", Key.of("k3"), new byte[50])).orThrow();
         assertEquals(3, a.tables().get("small").rows());
@@ -346,9 +355,9 @@ class TablesTest {
 
     @Test
     void a_row_expires_in_the_time_of_the_log_and_not_before() {
-        cluster.settled(a.submit(Transaction.of()
+        cluster.settled(a.submit(Transaction.builder()
                         .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
-                        .done()))
+                        .build()))
                 .orThrow();
         cluster.tick(3);
         assertTrue(a.get("t", Key.of("k")).isPresent(), "expired too soon");
@@ -365,9 +374,9 @@ class TablesTest {
 
     @Test
     void the_time_of_the_log_goes_on_when_its_oldest_member_dies() {
-        cluster.settled(a.submit(Transaction.of()
+        cluster.settled(a.submit(Transaction.builder()
                         .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
-                        .done()))
+                        .build()))
                 .orThrow();
         cluster.tick(2);
         cluster.crash(0);
@@ -378,21 +387,21 @@ class TablesTest {
     @Test
     void a_watch_hears_every_event_of_its_range_in_order() {
         Heard heard = new Heard();
-        b.watch(Watch.of("t", Range.prefix("k")), heard);
+        b.watch(Watch.of("t", KeyRange.prefix("k")), heard);
         put("k1", "1");
         put("other", "1");
         put("k2", "1");
         cluster.settled(a.delete("t", Key.of("k1"))).orThrow();
         assertEquals(List.of("PUT k1", "PUT k2", "DELETED k1"), heard.all);
         Heard later = new Heard();
-        b.watch(Watch.from(1, "t", Range.prefix("k")), later);
+        b.watch(Watch.from(1, "t", KeyRange.prefix("k")), later);
         cluster.settle();
         assertEquals(heard.all, later.all);
     }
 
     @Test
     void a_watch_that_is_closed_before_its_first_callback_ends() {
-        b.watch(Watch.of("t", Range.all()), new Heard()).close();
+        b.watch(Watch.of("t", KeyRange.all()), new Heard()).close();
         assertTimeoutPreemptively(Duration.ofSeconds(20), cluster::settle);
     }
 
@@ -402,7 +411,7 @@ class TablesTest {
         cluster.settled(a.compact(a.revision())).orThrow();
         put("k2", "1");
         Heard heard = new Heard();
-        b.watch(Watch.from(1, "t", Range.all()), heard);
+        b.watch(Watch.from(1, "t", KeyRange.all()), heard);
         cluster.settle();
         assertEquals(List.of("compacted", "PUT k2"), heard.all);
     }
@@ -411,19 +420,19 @@ class TablesTest {
     void a_joiner_has_it_all_with_the_history() {
         long first = put("k1", "1");
         put("k1", "2");
-        cluster.settled(a.submit(Transaction.of()
+        cluster.settled(a.submit(Transaction.builder()
                         .put("t", Key.of("e"), bytes("v"), Duration.ofMillis(250))
                         .put("t", Key.of("f"), bytes("v"))
-                        .done()))
+                        .build()))
                 .orThrow();
         cluster.join();
         Database joiner = cluster.at(3);
         cluster.settle();
-        try (Reading early = joiner.at(first)) {
+        try (DatabaseSnapshot early = joiner.snapshotAt(first)) {
             assertEquals("1", early.get("t", Key.of("k1")).orElseThrow().text());
         }
         Heard heard = new Heard();
-        joiner.watch(Watch.from(first, "t", Range.all()), heard);
+        joiner.watch(Watch.from(first, "t", KeyRange.all()), heard);
         cluster.settle();
         assertEquals(List.of("PUT k1", "PUT k1", "PUT e", "PUT f"), heard.all);
         cluster.tick(4);
@@ -471,7 +480,7 @@ class TablesTest {
         private final List<String> all = new ArrayList<>();
 
         @Override
-        public void changed(long revision, List<Event> events) {
+        public void changed(long revision, List<RowEvent> events) {
             events.forEach(event -> all.add(event.kind() + " " + event.key()));
         }
 

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.consort.Registration;
 import org.consort.database.Database;
-import org.consort.database.Event;
 import org.consort.database.Key;
-import org.consort.database.Range;
+import org.consort.database.KeyRange;
+import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
@@ -67,12 +67,12 @@ class WatchesTest {
         }
 
         @Override
-        public void changed(long revision, List<Event> events) {
+        public void changed(long revision, List<RowEvent> events) {
             assertTrue(open.contains(this) && revision > told, this + " at " + revision);
             missesNothingUpTo(revision - 1);
             assertEquals(
                     inRange(written.get(revision)),
-                    events.stream().map(Event::key).toList(),
+                    events.stream().map(RowEvent::key).toList(),
                     this + " at " + revision);
             told = revision;
             calls++;
@@ -107,7 +107,7 @@ class WatchesTest {
     /** Does the same for each write. */
     private record Reaction(Runnable then) implements WatchListener {
         @Override
-        public void changed(long revision, List<Event> events) {
+        public void changed(long revision, List<RowEvent> events) {
             then.run();
         }
 
@@ -126,18 +126,18 @@ class WatchesTest {
     }
 
     private long put(String... keys) {
-        Transaction.Builder all = Transaction.of();
+        Transaction.Builder all = Transaction.builder();
         List<Key> sorted = List.of(keys).stream().sorted().map(Key::of).toList();
         sorted.forEach(key -> all.put("t", key, new byte[1]));
         written.put(index + 1, sorted);
-        return apply(RequestCodec.transaction(all.done()));
+        return apply(RequestCodec.transaction(all.build()));
     }
 
     @Test
     void a_write_takes_no_work_for_watches_that_it_does_not_touch() {
         int[] calls = new int[20_000];
         List<Watch> watches = IntStream.range(0, calls.length)
-                .mapToObj(i -> Watch.of("t", Range.only(Key.of("k" + i))))
+                .mapToObj(i -> Watch.of("t", KeyRange.only(Key.of("k" + i))))
                 .toList();
         IntStream.range(0, calls.length).forEach(i -> database.watch(watches.get(i), new Reaction(() -> calls[i]++)));
         node.settle();
@@ -159,7 +159,7 @@ class WatchesTest {
     /** Notes what it is notified of. */
     private record Noted(List<String> heard) implements WatchListener {
         @Override
-        public void changed(long revision, List<Event> events) {
+        public void changed(long revision, List<RowEvent> events) {
             heard.add("changed " + revision);
         }
 
@@ -173,7 +173,7 @@ class WatchesTest {
     @ValueSource(ints = {1, 2, 3})
     void a_watch_reports_that_the_state_of_another_line_took_over_whatever_its_revision(int writes) throws IOException {
         Noted noted = new Noted(new ArrayList<>());
-        database.watch(Watch.of("t", Range.all()), noted);
+        database.watch(Watch.of("t", KeyRange.all()), noted);
         Cluster.Node other = new Cluster(1).nodes.get(0);
         other.restore(node.save());
         long fork = index;
@@ -189,7 +189,7 @@ class WatchesTest {
         node.restore(other.save());
         cluster.changeLine();
         node.settle();
-        database.watch(Watch.from(fork + 1, "t", Range.all()), noted);
+        database.watch(Watch.from(fork + 1, "t", KeyRange.all()), noted);
         index = fork + writes;
         String next = "changed " + put("c");
         node.settle();
@@ -215,7 +215,7 @@ class WatchesTest {
     void a_listener_that_fails_keeps_no_event_from_itself_or_others() {
         List<String> heard = new ArrayList<>();
         for (String name : List.of("a", "b")) {
-            database.watch(Watch.of("t", Range.all()), new Reaction(() -> {
+            database.watch(Watch.of("t", KeyRange.all()), new Reaction(() -> {
                 heard.add(name);
                 throw new AssertionError(name);
             }));
@@ -234,7 +234,7 @@ class WatchesTest {
         List<Registration> all = new ArrayList<>();
         List<String> heard = new ArrayList<>();
         for (String name : List.of("a", "b")) {
-            all.add(database.watch(Watch.of("t", Range.all()), new Reaction(() -> {
+            all.add(database.watch(Watch.of("t", KeyRange.all()), new Reaction(() -> {
                 heard.add(name);
                 all.forEach(Registration::close);
             })));
@@ -249,7 +249,7 @@ class WatchesTest {
     @Test
     void other_callbacks_run_while_a_watch_catches_up() {
         IntStream.range(0, 2_000).forEach(i -> put("k"));
-        Checked late = new Checked(Watch.from(1, "t", Range.all())).open();
+        Checked late = new Checked(Watch.from(1, "t", KeyRange.all())).open();
         List<Integer> calls = new ArrayList<>();
         node.callback(() -> calls.add(late.calls));
         node.settle();
@@ -289,11 +289,11 @@ class WatchesTest {
 
     private Watch anyWatch(SeededRandom random) {
         Key first = Key.of(key(random));
-        Range range = switch (random.below(4)) {
-            case 0 -> Range.only(first);
-            case 1 -> Range.prefix(first);
-            case 2 -> Range.from(first);
-            default -> Range.of(first, Key.of("k9"));
+        KeyRange range = switch (random.below(4)) {
+            case 0 -> KeyRange.only(first);
+            case 1 -> KeyRange.prefix(first);
+            case 2 -> KeyRange.from(first);
+            default -> KeyRange.of(first, Key.of("k9"));
         };
         return random.chance(0.5)
                 ? Watch.of("t", range)

@@ -13,9 +13,9 @@ import java.nio.charset.StandardCharsets;
 import org.consort.Reply;
 import org.consort.ReplyException;
 import org.consort.database.Database;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
-import org.consort.database.Reading;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,9 +42,9 @@ class WriteHistoryTest {
 
     @Test
     void an_open_reading_keeps_one_version_more_of_a_row_however_often_that_is_written() {
-        try (Reading first = database.now()) {
+        try (DatabaseSnapshot first = database.snapshot()) {
             overwrite(KEPT + 200);
-            try (Reading second = database.now()) {
+            try (DatabaseSnapshot second = database.snapshot()) {
                 overwrite(2 * KEPT);
                 assertEquals(
                         4, first.get("t", Key.of(KEY)).orElseThrow().value().get());
@@ -61,7 +61,7 @@ class WriteHistoryTest {
 
     @Test
     void what_a_snapshot_leaves_behind_is_forgotten_bit_by_bit() {
-        try (Reading reading = database.now()) {
+        try (DatabaseSnapshot reading = database.snapshot()) {
             for (int round = 0; round < 2; round++) {
                 for (int row = 0; row < 1_000; row++) {
                     write(ByteBuffer.allocate(4).putInt(row).array());

@@ -9,8 +9,8 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.View;
-import org.consort.equilibrium.Kind;
-import org.consort.equilibrium.Refusal;
+import org.consort.equilibrium.AgreementError;
+import org.consort.equilibrium.AgreementKind;
 
 /**
  * The replicated state of one agreement: the value that each member has reported, the settled value, and the frozen value. The agreement is settled
@@ -22,7 +22,7 @@ final class AgreementLog {
 
     private final long id;
     private final String name;
-    private final Kind<?> kind;
+    private final AgreementKind<?> kind;
     private final Map<MemberId, ValueDigest> reports = new TreeMap<>();
     private Optional<HeldValue> shown = Optional.empty();
     private volatile Optional<SettledValue> last = Optional.empty();
@@ -30,7 +30,7 @@ final class AgreementLog {
     private volatile boolean settled;
 
     /** @param id index of the log entry that opened the agreement */
-    AgreementLog(long id, String name, Kind<?> kind) {
+    AgreementLog(long id, String name, AgreementKind<?> kind) {
         this.id = id;
         this.name = name;
         this.kind = kind;
@@ -44,15 +44,15 @@ final class AgreementLog {
         return name;
     }
 
-    Kind<?> kind() {
+    AgreementKind<?> kind() {
         return kind;
     }
 
     /** @throws DeclinedException if the agreement has another kind or another ε */
-    void check(Kind<?> expected) {
+    void check(AgreementKind<?> expected) {
         if (!kind.equals(expected)) {
             throw new DeclinedException(
-                    Refusal.KIND_DIFFERS,
+                    AgreementError.KIND_DIFFERS,
                     "agreement '" + name + "' is of kind " + kind + ", not " + expected
                             + ": use that, or another name");
         }
@@ -135,7 +135,7 @@ final class AgreementLog {
     /** The exception that says why there is nothing to freeze. */
     DeclinedException unsettled(View view) {
         return new DeclinedException(
-                Refusal.NOT_SETTLED,
+                AgreementError.NOT_SETTLED,
                 "'" + name + "' is not settled: " + agreeing() + " of " + view.size()
                         + " members have reported the same value; freeze it after a listener was notified that it is settled");
     }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.equilibrium.Standing;
+import org.consort.equilibrium.AgreementStatus;
 
 /**
  * One agreement at this member. It decides when this member sends a message about the agreement, and when it writes a report to the log.
@@ -36,7 +36,7 @@ final class AgreementState {
     private final GossipContext gossip;
     private final Runnable turns = this::turn;
     private final Runnable answers = this::answer;
-    private volatile Optional<Standing<?>> standing = Optional.empty();
+    private volatile Optional<AgreementStatus<?>> standing = Optional.empty();
     private Optional<ValueDigest> reported = Optional.empty();
     private boolean isToRetract;
     private boolean isUnsaid;
@@ -61,7 +61,7 @@ final class AgreementState {
     }
 
     /** The status of the agreement at this member. Any thread. */
-    Optional<Standing<?>> standing() {
+    Optional<AgreementStatus<?>> standing() {
         return standing;
     }
 
@@ -244,17 +244,17 @@ final class AgreementState {
     }
 
     private void publish() {
-        Optional<Standing<?>> shown = log.settled().map(settled -> standing(settled));
-        Optional<Standing<?>> here = exchange.standing();
+        Optional<AgreementStatus<?>> shown = log.settled().map(settled -> standing(settled));
+        Optional<AgreementStatus<?>> here = exchange.standing();
         boolean same = here.isEmpty()
                 || shown.isPresent() && shown.get().version() == here.get().version();
         standing = same ? shown : here;
     }
 
     /** The status of the agreement with this settled value. */
-    Standing<?> standing(SettledValue settled) {
+    AgreementStatus<?> standing(SettledValue settled) {
         HeldValue held = settled.held();
-        return new Standing<>(
+        return new AgreementStatus<>(
                 held.value(log.kind()),
                 held.spread(),
                 held.contributors(),

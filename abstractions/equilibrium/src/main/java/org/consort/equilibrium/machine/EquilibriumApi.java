@@ -17,14 +17,14 @@ import org.consort.Registration;
 import org.consort.Reply;
 import org.consort.ReplyException;
 import org.consort.equilibrium.AgreementInfo;
-import org.consort.equilibrium.Contraction;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.AgreementStatus;
+import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Frozen;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
-import org.consort.equilibrium.Own;
+import org.consort.equilibrium.FrozenValue;
+import org.consort.equilibrium.MaxMap;
+import org.consort.equilibrium.MoveFunction;
 import org.consort.equilibrium.SettledListener;
-import org.consort.equilibrium.Standing;
 import org.jspecify.annotations.Nullable;
 
 /** The API object that users call. Any thread; it stays valid when the member rejoins under a new incarnation. */
@@ -41,13 +41,13 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> open(String name, Kind<?> kind) {
+    public CompletableFuture<Reply<Long>> open(String name, AgreementKind<?> kind) {
         return submit(RequestCodec.open(AgreementNames.check(name), check(kind)), ResponseCodec::number);
     }
 
-    private static <K extends Kind<?>> K check(K kind) {
+    private static <K extends AgreementKind<?>> K check(K kind) {
         requireNonNull(kind, "kind");
-        if (kind instanceof Own own) {
+        if (kind instanceof CustomKind own) {
             AgreementNames.check(own.contraction());
         }
         return kind;
@@ -77,7 +77,7 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    public <T> void propose(String name, Kind<T> kind, T value) {
+    public <T> void propose(String name, AgreementKind<T> kind, T value) {
         AgreementState agreement = agreementState(name, kind);
         Object checked = checked(name, kind, value);
         Consumer<Object> check = all -> agreement.exchange().check(all);
@@ -87,8 +87,8 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     /** A copy of the value: the caller may go on changing its own. Its type may be wrong, since a compiler does not check all uses of generic types. */
-    private static Object checked(String name, Kind<?> kind, @Nullable Object value) {
-        if (!(kind instanceof Join)) {
+    private static Object checked(String name, AgreementKind<?> kind, @Nullable Object value) {
+        if (!(kind instanceof MaxMap)) {
             if (value instanceof Double number && Double.isFinite(number)) {
                 return value;
             }
@@ -121,13 +121,13 @@ final class EquilibriumApi implements Equilibrium {
 
     @Override
     @SuppressWarnings("unchecked")
-    public <T> Optional<Standing<T>> view(String name, Kind<T> kind) {
-        return agreementState(name, kind).standing().map(standing -> (Standing<T>) standing);
+    public <T> Optional<AgreementStatus<T>> view(String name, AgreementKind<T> kind) {
+        return agreementState(name, kind).standing().map(standing -> (AgreementStatus<T>) standing);
     }
 
     @Override
     @SuppressWarnings("unchecked")
-    public <T> Registration onSettled(String name, Kind<T> kind, double epsilon, SettledListener<T> listener) {
+    public <T> Registration onSettled(String name, AgreementKind<T> kind, double epsilon, SettledListener<T> listener) {
         requireNonNull(listener, "listener");
         if (!(epsilon >= kind.epsilon())) {
             throw new IllegalArgumentException("an ε of " + epsilon + " for '" + name + "', whose members stop at "
@@ -144,14 +144,15 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> freeze(String name, Kind<T> kind) {
+    public <T> CompletableFuture<Reply<T>> freeze(String name, AgreementKind<T> kind) {
         AgreementNames.check(name);
         Optional<EquilibriumStateMachine> at = registry.serving();
         return at.isEmpty() ? notYet() : at.get().ask(() -> freeze(at.get(), name, kind));
     }
 
     /** Runs on the group's thread, after the proposals that were made here before: the frozen value must include them. */
-    private <T> CompletableFuture<Reply<T>> freeze(EquilibriumStateMachine machine, String name, Kind<T> kind) {
+    private <T> CompletableFuture<Reply<T>> freeze(
+            EquilibriumStateMachine machine, String name, AgreementKind<T> kind) {
         try {
             AgreementState agreement = machine.agreementState(name, kind);
             machine.proposed(name);
@@ -169,16 +170,16 @@ final class EquilibriumApi implements Equilibrium {
 
     @Override
     @SuppressWarnings("unchecked")
-    public <T> Optional<Frozen<T>> frozen(String name, Kind<T> kind) {
-        return frozen(agreementState(name, kind).log()).map(frozen -> (Frozen<T>) frozen);
+    public <T> Optional<FrozenValue<T>> frozen(String name, AgreementKind<T> kind) {
+        return frozen(agreementState(name, kind).log()).map(frozen -> (FrozenValue<T>) frozen);
     }
 
-    private static Optional<Frozen<?>> frozen(AgreementLog log) {
-        return log.frozen().map(settled -> new Frozen<>(settled.held().value(log.kind()), settled.receipt()));
+    private static Optional<FrozenValue<?>> frozen(AgreementLog log) {
+        return log.frozen().map(settled -> new FrozenValue<>(settled.held().value(log.kind()), settled.receipt()));
     }
 
     @Override
-    public Registration contraction(String name, Contraction function) {
+    public Registration contraction(String name, MoveFunction function) {
         Registration registration = registry.add(AgreementNames.check(name), function);
         tell(machine -> machine.moves(name));
         return registration;
@@ -211,14 +212,15 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     private <T> Reply<T> outside() {
-        return new Reply.Rejected<>(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.why());
+        return new Reply.Rejected<>(
+                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail());
     }
 
     private EquilibriumState state() {
         return registry.serving().map(EquilibriumStateMachine::state).orElse(NOTHING_YET);
     }
 
-    private AgreementState agreementState(String name, Kind<?> kind) {
+    private AgreementState agreementState(String name, AgreementKind<?> kind) {
         AgreementNames.check(name);
         EquilibriumStateMachine machine = registry.serving().orElseThrow(() -> new ReplyException(outside()));
         return orThrow(() -> machine.agreementState(name, kind));

@@ -5,13 +5,13 @@ import org.consort.Group;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
 
 /** Makes the equilibrium model. The host finds the factory as an OSGi service or on the class path. */
-@Component(service = AbstractionFactory.class, property = "consort.abstraction=" + EquilibriumFactory.NAME)
-public final class EquilibriumFactory implements AbstractionFactory {
+@Component(service = ModelFactory.class, property = "consort.abstraction=" + EquilibriumFactory.NAME)
+public final class EquilibriumFactory implements ModelFactory {
 
     private static final String WIRE = "1.0";
 

@@ -15,20 +15,20 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.View;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
-import org.consort.equilibrium.Own;
-import org.consort.equilibrium.Refusal;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.equilibrium.AgreementError;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.MaxMap;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated state machine of the model: passes log entries and messages to the agreements that they are for. */
-final class EquilibriumStateMachine implements Abstraction {
+final class EquilibriumStateMachine implements StateMachine {
 
-    private final Context context;
+    private final StateMachineContext context;
     private final LocalRegistry registry;
     private final MemberId self;
     private final HostLink host;
@@ -39,7 +39,7 @@ final class EquilibriumStateMachine implements Abstraction {
     private Receipt receipt = new Receipt(0, 0);
     private boolean serves;
 
-    EquilibriumStateMachine(Context context, LocalRegistry registry, long gapNanos) {
+    EquilibriumStateMachine(StateMachineContext context, LocalRegistry registry, long gapNanos) {
         this.context = context;
         this.registry = registry;
         this.self = context.group().self();
@@ -47,7 +47,7 @@ final class EquilibriumStateMachine implements Abstraction {
     }
 
     /** Any thread. */
-    Context context() {
+    StateMachineContext context() {
         return context;
     }
 
@@ -91,7 +91,9 @@ final class EquilibriumStateMachine implements Abstraction {
             return entry.isLocal() ? ResponseCodec.refused(declined.reason(), declined.detail()) : NOTHING;
         } catch (MalformedException e) {
             registry.counters().malformed.increment();
-            return entry.isLocal() ? ResponseCodec.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())) : NOTHING;
+            return entry.isLocal()
+                    ? ResponseCodec.refused(AgreementError.MALFORMED, String.valueOf(e.getMessage()))
+                    : NOTHING;
         }
     }
 
@@ -108,7 +110,7 @@ final class EquilibriumStateMachine implements Abstraction {
 
     private ByteBuffer open(Entry entry, RequestReader in) {
         String name = in.name();
-        Kind<?> kind = RequestCodec.readKind(in);
+        AgreementKind<?> kind = RequestCodec.readKind(in);
         in.done();
         Optional<AgreementState> there = state.named(name);
         if (there.isPresent()) {
@@ -118,7 +120,7 @@ final class EquilibriumStateMachine implements Abstraction {
         }
         if (state.all().size() >= Limits.AGREEMENTS) {
             throw new DeclinedException(
-                    Refusal.LIMIT,
+                    AgreementError.LIMIT,
                     "there are " + Limits.AGREEMENTS + " agreements, no more are possible: drop one first");
         }
         AgreementState agreement = agreementState(new AgreementLog(entry.index(), name, kind));
@@ -132,8 +134,8 @@ final class EquilibriumStateMachine implements Abstraction {
         return new AgreementState(log, exchange(log.kind()), host);
     }
 
-    private GossipExchange exchange(Kind<?> kind) {
-        if (kind instanceof Join) {
+    private GossipExchange exchange(AgreementKind<?> kind) {
+        if (kind instanceof MaxMap) {
             return new LatticeExchange(self);
         }
         return new NumberExchange(
@@ -141,7 +143,7 @@ final class EquilibriumStateMachine implements Abstraction {
                 kind,
                 new MovementRule(
                         kind,
-                        kind instanceof Own own
+                        kind instanceof CustomKind own
                                 ? () -> registry.contraction(own.contraction())
                                 : () -> Optional.of(MovementRule::meetHalfWay)));
     }
@@ -159,7 +161,8 @@ final class EquilibriumStateMachine implements Abstraction {
     }
 
     private static DeclinedException unknown(String what) {
-        return new DeclinedException(Refusal.NO_SUCH_AGREEMENT, "there is no agreement '" + what + "': open it first");
+        return new DeclinedException(
+                AgreementError.NO_SUCH_AGREEMENT, "there is no agreement '" + what + "': open it first");
     }
 
     private ByteBuffer report(Entry entry, RequestReader in) {
@@ -249,7 +252,7 @@ final class EquilibriumStateMachine implements Abstraction {
      *
      * @throws DeclinedException if there is none of this name, or it has another kind
      */
-    AgreementState agreementState(String name, Kind<?> kind) {
+    AgreementState agreementState(String name, AgreementKind<?> kind) {
         AgreementState agreement = state.named(name).orElseThrow(() -> unknown(name));
         agreement.log().check(kind);
         return agreement;
@@ -258,7 +261,8 @@ final class EquilibriumStateMachine implements Abstraction {
     /** A contraction was registered: the agreements that use it may move again. Group's thread. */
     void moves(String contraction) {
         for (AgreementState agreement : state.all()) {
-            if (agreement.log().kind() instanceof Own own && own.contraction().equals(contraction)) {
+            if (agreement.log().kind() instanceof CustomKind own
+                    && own.contraction().equals(contraction)) {
                 agreement.stir();
             }
         }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.equilibrium.Standing;
+import org.consort.equilibrium.AgreementStatus;
 
 /**
  * The messages of one agreement, which members exchange outside the log. Messages may be lost, repeated or reordered. The exchange decides what to
@@ -50,8 +50,8 @@ interface GossipExchange {
     /** The log has settled on this value, now or in the past. */
     void settled(HeldValue held);
 
-    /** The status as this member sees it; {@link Standing#settled} is always empty. Empty if nothing was proposed. */
-    Optional<Standing<?>> standing();
+    /** The status as this member sees it; {@link AgreementStatus#settled} is always empty. Empty if nothing was proposed. */
+    Optional<AgreementStatus<?>> standing();
 
     /** Why this member's value does not move, as a message for operators; empty if it does. Any thread. */
     String trouble();

@@ -1,7 +1,7 @@
 package org.consort.equilibrium.machine;
 
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.MaxMap;
 import org.jspecify.annotations.Nullable;
 
 /** The value that members hold for one agreement, with everything that it is computed from. Immutable and thread-safe. */
@@ -11,12 +11,12 @@ abstract sealed class HeldValue permits LatticeElement, NumberTable {
     private volatile @Nullable ValueDigest digest;
 
     /** Reads what {@link #write} wrote, for an agreement of this kind. */
-    static HeldValue read(Kind<?> kind, RequestReader in) {
-        return kind instanceof Join ? LatticeElement.read(in) : NumberTable.read(in);
+    static HeldValue read(AgreementKind<?> kind, RequestReader in) {
+        return kind instanceof MaxMap ? LatticeElement.read(in) : NumberTable.read(in);
     }
 
     /** The value that users see. */
-    abstract Object value(Kind<?> kind);
+    abstract Object value(AgreementKind<?> kind);
 
     /** How far apart the members' values are. */
     abstract double spread();

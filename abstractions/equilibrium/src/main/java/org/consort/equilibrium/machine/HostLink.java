@@ -9,13 +9,13 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a state machine with the host: messages at level broadcast, log entries at level atomic, and timers. */
 final class HostLink implements GossipContext {
 
-    private final Context context;
+    private final StateMachineContext context;
     private final MemberId self;
     private final long gapNanos;
     private final EquilibriumCounters counters;
@@ -24,7 +24,7 @@ final class HostLink implements GossipContext {
     private @Nullable View view;
     private long tokens;
 
-    HostLink(Context context, long gapNanos, EquilibriumCounters counters) {
+    HostLink(StateMachineContext context, long gapNanos, EquilibriumCounters counters) {
         this.context = context;
         this.self = context.group().self();
         this.gapNanos = gapNanos;
@@ -53,7 +53,7 @@ final class HostLink implements GossipContext {
     @Override
     public void say(ByteBuffer message, Consumer<Outcome> then) {
         counters.said.increment();
-        submit(message, Delivery.BROADCAST, then);
+        submit(message, Delivery.BEST_EFFORT, then);
     }
 
     @Override

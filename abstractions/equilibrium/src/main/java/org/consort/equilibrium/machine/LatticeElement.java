@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.AgreementKind;
 
 /** An element of the semilattice: names with their greatest numbers, and the nodes that proposed them. Immutable. */
 final class LatticeElement extends HeldValue {
@@ -104,7 +104,7 @@ final class LatticeElement extends HeldValue {
         return nodes.isEmpty() && greatest.isEmpty();
     }
 
-    /** The size that is limited by {@link org.consort.equilibrium.Join#VALUE_BYTES}. */
+    /** The size that is limited by {@link org.consort.equilibrium.MaxMap#VALUE_BYTES}. */
     int sizeBytes() {
         int size = 0;
         for (String name : greatest.keySet()) {
@@ -114,7 +114,7 @@ final class LatticeElement extends HeldValue {
     }
 
     @Override
-    Map<String, Long> value(Kind<?> kind) {
+    Map<String, Long> value(AgreementKind<?> kind) {
         return greatest;
     }
 

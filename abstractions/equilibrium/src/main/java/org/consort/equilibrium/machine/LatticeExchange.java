@@ -7,9 +7,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Refusal;
-import org.consort.equilibrium.Standing;
+import org.consort.equilibrium.AgreementError;
+import org.consort.equilibrium.AgreementStatus;
+import org.consort.equilibrium.MaxMap;
 
 /**
  * Lattice agreement. The value that a member holds only grows. It is learned, and shown to users, when every member of the view has sent that it
@@ -116,13 +116,13 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public Optional<Standing<?>> standing() {
+    public Optional<AgreementStatus<?>> standing() {
         if (learned.isEmpty()) {
             return Optional.empty();
         }
         int onTheirWay = held.join(waiting).beyond(learned);
-        return Optional.of(new Standing<>(
-                learned.value(new Join()),
+        return Optional.of(new AgreementStatus<>(
+                learned.value(new MaxMap()),
                 onTheirWay,
                 learned.contributors(),
                 learned.digest().first(),
@@ -137,17 +137,17 @@ final class LatticeExchange implements GossipExchange {
     @Override
     public void check(Object value) {
         int size = held.join(LatticeElement.of((Map<?, ?>) value, self.name())).sizeBytes();
-        if (size > Join.VALUE_BYTES) {
+        if (size > MaxMap.VALUE_BYTES) {
             throw new DeclinedException(
-                    Refusal.TOO_LARGE,
-                    "with this, the value would have " + size + " bytes; the limit is " + Join.VALUE_BYTES
+                    AgreementError.TOO_LARGE,
+                    "with this, the value would have " + size + " bytes; the limit is " + MaxMap.VALUE_BYTES
                             + ": open another agreement, with what still counts");
         }
     }
 
     @Override
     public Optional<Object> proposed() {
-        return mine.isEmpty() ? Optional.empty() : Optional.of(mine.value(new Join()));
+        return mine.isEmpty() ? Optional.empty() : Optional.of(mine.value(new MaxMap()));
     }
 
     @Override

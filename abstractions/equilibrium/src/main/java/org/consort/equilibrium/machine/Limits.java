@@ -1,6 +1,6 @@
 package org.consort.equilibrium.machine;
 
-import org.consort.equilibrium.Join;
+import org.consort.equilibrium.MaxMap;
 
 /** Limits of the replicated state. They must be the same at every member, so they can't be configured. */
 final class Limits {
@@ -18,7 +18,7 @@ final class Limits {
     static final int ROWS = 4096;
 
     /** Maximum size of a held value. A joined value can exceed the limit for proposals if that many members propose at once. */
-    static final int EVIDENCE_BYTES = 64 * Join.VALUE_BYTES;
+    static final int EVIDENCE_BYTES = 64 * MaxMap.VALUE_BYTES;
 
     /** Maximum size of a log entry or a message: a held value and a header. */
     static final int ENTRY_BYTES = EVIDENCE_BYTES + 1024;

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Registration;
-import org.consort.equilibrium.Contraction;
+import org.consort.equilibrium.MoveFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ final class LocalRegistry {
     private final AtomicReference<@Nullable EquilibriumStateMachine> serving = new AtomicReference<>();
     private final LocalProposals proposals = new LocalProposals();
     private final List<SettledSubscription> subscriptions = new CopyOnWriteArrayList<>();
-    private final Map<String, Contraction> contractions = new ConcurrentHashMap<>();
+    private final Map<String, MoveFunction> contractions = new ConcurrentHashMap<>();
     private final EquilibriumCounters counters = new EquilibriumCounters();
 
     /** Makes this the current state machine, which answers reads from now on. */
@@ -44,7 +44,7 @@ final class LocalRegistry {
         return counters;
     }
 
-    Optional<Contraction> contraction(String name) {
+    Optional<MoveFunction> contraction(String name) {
         return Optional.ofNullable(contractions.get(name));
     }
 
@@ -53,7 +53,7 @@ final class LocalRegistry {
      *
      * @throws IllegalArgumentException if one of this name is registered already
      */
-    Registration add(String name, Contraction function) {
+    Registration add(String name, MoveFunction function) {
         if (contractions.putIfAbsent(name, function) != null) {
             throw new IllegalArgumentException(
                     "there is a contraction '" + name + "' already: close its registration first");

@@ -7,21 +7,21 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.consort.equilibrium.AgreementError;
+import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
-import org.consort.equilibrium.Contraction;
-import org.consort.equilibrium.Kind;
-import org.consort.equilibrium.Own;
-import org.consort.equilibrium.Refusal;
+import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.MoveFunction;
 
 /** Decides how a member's number moves, depending on the kind of the agreement. Group's thread, except {@link #check} and {@link #trouble}. */
 final class MovementRule {
 
-    private final Kind<?> kind;
-    private final Supplier<Optional<Contraction>> contraction;
+    private final AgreementKind<?> kind;
+    private final Supplier<Optional<MoveFunction>> contraction;
     private volatile String trouble = "";
 
     /** @param contraction the function that moves the value; empty while it is not registered at this node */
-    MovementRule(Kind<?> kind, Supplier<Optional<Contraction>> contraction) {
+    MovementRule(AgreementKind<?> kind, Supplier<Optional<MoveFunction>> contraction) {
         this.kind = kind;
         this.contraction = contraction;
     }
@@ -63,9 +63,9 @@ final class MovementRule {
 
     /** This member's report after it has heard these values from others. */
     NumberReport approach(NumberReport own, double[] held) {
-        Optional<Contraction> moves = contraction.get();
+        Optional<MoveFunction> moves = contraction.get();
         if (moves.isEmpty()) {
-            trouble = "contraction '" + ((Own) kind).contraction()
+            trouble = "contraction '" + ((CustomKind) kind).contraction()
                     + "' is not registered at this node, which only follows the others: register it here too";
             return own.holdNothing();
         }
@@ -84,7 +84,7 @@ final class MovementRule {
         return hull;
     }
 
-    private double move(Contraction moves, double from, double[] held) {
+    private double move(MoveFunction moves, double from, double[] held) {
         DoubleSummaryStatistics hull = hull(from, held);
         try {
             double to = moves.move(from, held.clone());
@@ -112,8 +112,8 @@ final class MovementRule {
     void check() {
         if (contraction.get().isEmpty()) {
             throw new DeclinedException(
-                    Refusal.NO_SUCH_CONTRACTION,
-                    "contraction '" + ((Own) kind).contraction()
+                    AgreementError.NO_SUCH_CONTRACTION,
+                    "contraction '" + ((CustomKind) kind).contraction()
                             + "' is not registered at this node: register it first");
         }
     }

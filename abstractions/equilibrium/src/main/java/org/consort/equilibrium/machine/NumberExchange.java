@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
-import org.consort.equilibrium.Kind;
-import org.consort.equilibrium.Standing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class NumberExchange implements GossipExchange {
 
     private final MemberId self;
-    private final Kind<?> kind;
+    private final AgreementKind<?> kind;
     private final MovementRule rule;
     private final Map<MemberId, NumberReport> reports = new TreeMap<>();
     private final Set<MemberId> fresh = new TreeSet<>();
@@ -34,7 +34,7 @@ final class NumberExchange implements GossipExchange {
     private @Nullable NumberTable last;
     private @Nullable NumberTable table;
 
-    NumberExchange(MemberId self, Kind<?> kind, MovementRule rule) {
+    NumberExchange(MemberId self, AgreementKind<?> kind, MovementRule rule) {
         this.self = self;
         this.kind = kind;
         this.rule = rule;
@@ -177,12 +177,12 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public Optional<Standing<?>> standing() {
+    public Optional<AgreementStatus<?>> standing() {
         NumberTable all = table();
         if (!all.isHeld()) {
             return Optional.empty();
         }
-        return Optional.of(new Standing<>(
+        return Optional.of(new AgreementStatus<>(
                 all.value(kind), all.spread(), all.contributors(), all.digest().first(), Optional.empty()));
     }
 

@@ -4,8 +4,8 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
+import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
-import org.consort.equilibrium.Kind;
 
 /** The reports of the members of a view for one agreement on a number, the oldest member's first. */
 final class NumberTable extends HeldValue {
@@ -40,7 +40,7 @@ final class NumberTable extends HeldValue {
 
     /** The mean for an average, the middle for the other kinds. Members with the same table get the same value. */
     @Override
-    Double value(Kind<?> kind) {
+    Double value(AgreementKind<?> kind) {
         if (kind instanceof Average && contributors() > 0) {
             return mean();
         }

@@ -2,11 +2,11 @@ package org.consort.equilibrium.machine;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Own;
 
 /** Encodes log entries. The first byte is the kind of the request. */
 final class RequestCodec {
@@ -24,7 +24,7 @@ final class RequestCodec {
 
     private RequestCodec() {}
 
-    static ByteBuffer open(String name, Kind<?> kind) {
+    static ByteBuffer open(String name, AgreementKind<?> kind) {
         RequestWriter out = new RequestWriter().u8(OPEN).text(name);
         write(out, kind);
         return out.done();
@@ -56,23 +56,23 @@ final class RequestCodec {
         return new RequestWriter().u8(FREEZE).i64(id).done();
     }
 
-    static void write(RequestWriter out, Kind<?> kind) {
+    static void write(RequestWriter out, AgreementKind<?> kind) {
         if (kind instanceof Midpoint midpoint) {
             out.u8(MIDPOINT).f64(midpoint.epsilon());
         } else if (kind instanceof Average average) {
             out.u8(AVERAGE).f64(average.epsilon());
-        } else if (kind instanceof Own own) {
+        } else if (kind instanceof CustomKind own) {
             out.u8(OWN).f64(own.epsilon()).text(own.contraction());
         } else {
             out.u8(JOIN);
         }
     }
 
-    static Kind<?> readKind(RequestReader in) {
+    static AgreementKind<?> readKind(RequestReader in) {
         int kind = in.u8();
         try {
             return switch (kind) {
-                case JOIN -> new Join();
+                case JOIN -> new MaxMap();
                 case MIDPOINT -> new Midpoint(in.f64());
                 case AVERAGE -> new Average(in.f64());
                 case OWN -> own(in.f64(), in.name());
@@ -83,7 +83,7 @@ final class RequestCodec {
         }
     }
 
-    private static Own own(double epsilon, String contraction) {
-        return new Own(contraction, epsilon);
+    private static CustomKind own(double epsilon, String contraction) {
+        return new CustomKind(contraction, epsilon);
     }
 }

@@ -6,8 +6,8 @@ import java.util.function.BiFunction;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
-import org.consort.equilibrium.Kind;
-import org.consort.equilibrium.Refusal;
+import org.consort.equilibrium.AgreementError;
+import org.consort.equilibrium.AgreementKind;
 
 /**
  * Encodes the state machine's responses to the member that submitted an entry, and turns them into replies for users. The first byte is the kind of
@@ -18,11 +18,11 @@ final class ResponseCodec {
     private static final int REFUSED = 0;
     private static final int NUMBER = 1;
     private static final int EVIDENCE = 2;
-    private static final Refusal[] REASONS = Refusal.values();
+    private static final AgreementError[] REASONS = AgreementError.values();
 
     private ResponseCodec() {}
 
-    static ByteBuffer refused(Refusal reason, String detail) {
+    static ByteBuffer refused(AgreementError reason, String detail) {
         return new RequestWriter()
                 .u8(REFUSED)
                 .u8(reason.ordinal())
@@ -52,7 +52,7 @@ final class ResponseCodec {
 
     /** The reply with the value of an agreement of this kind. */
     @SuppressWarnings("unchecked")
-    static <T> Reply<T> value(Outcome outcome, Kind<T> kind) {
+    static <T> Reply<T> value(Outcome outcome, AgreementKind<T> kind) {
         return reply(outcome, (receipt, in) -> (T) HeldValue.read(kind, in).value(kind));
     }
 
@@ -66,7 +66,7 @@ final class ResponseCodec {
         Outcome.Acknowledged done = (Outcome.Acknowledged) outcome;
         RequestReader in = new RequestReader(done.result());
         if (in.left() > 0 && in.u8() == REFUSED) {
-            Refusal reason = REASONS[in.u8()];
+            AgreementError reason = REASONS[in.u8()];
             return new Reply.Refused<>(reason, in.rest());
         }
         return new Reply.Done<>(done.receipt(), value.apply(done.receipt(), in));

@@ -1,22 +1,22 @@
 package org.consort.equilibrium.machine;
 
 import org.consort.Receipt;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.SettledListener;
-import org.consort.equilibrium.Standing;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.StateMachineContext;
 
 /** A listener that is notified when an agreement settles. Group's thread. */
 final class SettledSubscription {
 
     private final String name;
-    private final Kind<?> kind;
+    private final AgreementKind<?> kind;
     private final double epsilon;
     private final SettledListener<Object> listener;
     private volatile boolean told;
     private volatile boolean closed;
 
-    SettledSubscription(String name, Kind<?> kind, double epsilon, SettledListener<Object> listener) {
+    SettledSubscription(String name, AgreementKind<?> kind, double epsilon, SettledListener<Object> listener) {
         this.name = name;
         this.kind = kind;
         this.epsilon = epsilon;
@@ -33,21 +33,21 @@ final class SettledSubscription {
     }
 
     @SuppressWarnings("unchecked")
-    void settled(Context context, Standing<?> standing) {
+    void settled(StateMachineContext context, AgreementStatus<?> standing) {
         if (standing.spread() <= epsilon) {
             told = true;
-            call(context, () -> listener.settled((Standing<Object>) standing));
+            call(context, () -> listener.settled((AgreementStatus<Object>) standing));
         }
     }
 
-    void revoked(Context context, Receipt receipt) {
+    void revoked(StateMachineContext context, Receipt receipt) {
         if (told) {
             told = false;
             call(context, () -> listener.revoked(receipt));
         }
     }
 
-    private void call(Context context, Runnable callback) {
+    private void call(StateMachineContext context, Runnable callback) {
         context.callback(() -> {
             if (!closed) {
                 callback.run();

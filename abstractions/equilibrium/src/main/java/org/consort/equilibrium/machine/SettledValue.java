@@ -5,7 +5,7 @@ import org.consort.Receipt;
 /** The value that all members of a view held at one position of the log. */
 record SettledValue(Receipt receipt, HeldValue held) {
 
-    static SettledValue read(org.consort.equilibrium.Kind<?> kind, RequestReader in) {
+    static SettledValue read(org.consort.equilibrium.AgreementKind<?> kind, RequestReader in) {
         return new SettledValue(new Receipt(in.natural(), in.natural()), HeldValue.read(kind, in));
     }
 

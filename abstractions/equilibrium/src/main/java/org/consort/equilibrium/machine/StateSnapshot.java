@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 
 /**
  * Writes the agreements as they were at one position of the log. Their large parts never change, so they can be written after the log has moved on.

@@ -20,8 +20,8 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
 import org.consort.testkit.abstraction.OrderedEntry;
 import org.consort.testkit.abstraction.RecordingContext;
 import org.consort.testkit.abstraction.StubGroup;
@@ -232,7 +232,7 @@ final class Cluster {
     final class Node extends RecordingContext {
         final Member member;
         final EquilibriumModel model;
-        final Abstraction machine;
+        final StateMachine machine;
         boolean isCut;
         boolean isGone;
         private View entered = view;
@@ -301,7 +301,7 @@ final class Cluster {
             }
             byte[] copy = copy(payload);
             after(0, () -> spread(this, copy));
-            return CompletableFuture.completedFuture(new Outcome.Acknowledged(new Receipt(1, 0), Abstraction.NOTHING));
+            return CompletableFuture.completedFuture(new Outcome.Acknowledged(new Receipt(1, 0), StateMachine.NOTHING));
         }
 
         @Override

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.MaxMap;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
@@ -24,7 +24,7 @@ final class Convergence {
     private Convergence() {}
 
     /** The spread of each run after each exchange, relative to the spread of the proposals, which comes first. */
-    static List<double[]> runs(Kind<?> kind, double loss) {
+    static List<double[]> runs(AgreementKind<?> kind, double loss) {
         List<double[]> all = new ArrayList<>();
         for (int seed = 1; seed <= RUNS; seed++) {
             all.add(run(kind, loss, seed));
@@ -32,7 +32,7 @@ final class Convergence {
         return all;
     }
 
-    private static double[] run(Kind<?> kind, double loss, long seed) {
+    private static double[] run(AgreementKind<?> kind, double loss, long seed) {
         Cluster cluster = new Cluster(MEMBERS, seed);
         cluster.nodes.forEach(node -> node.api().contraction("third", Convergence::third));
         cluster.settled(cluster.at(0).open(NAME, kind)).orThrow();
@@ -44,7 +44,7 @@ final class Convergence {
         double[] spreads = new double[EXCHANGES + 1];
         for (int exchange = 0; exchange <= EXCHANGES; exchange++) {
             cluster.pass(exchange == 0 ? 0 : Cluster.GAP);
-            spreads[exchange] = kind instanceof Join ? lacking(cluster) : spread(cluster);
+            spreads[exchange] = kind instanceof MaxMap ? lacking(cluster) : spread(cluster);
         }
         double first = spreads[0];
         for (int exchange = 0; exchange <= EXCHANGES; exchange++) {
@@ -63,8 +63,8 @@ final class Convergence {
     }
 
     @SuppressWarnings("unchecked")
-    private static void propose(Cluster.Node node, Kind<?> kind, int member, SeededRandom random) {
-        if (kind instanceof Join join) {
+    private static void propose(Cluster.Node node, AgreementKind<?> kind, int member, SeededRandom random) {
+        if (kind instanceof MaxMap join) {
             Map<String, Long> names = new HashMap<>();
             for (int i = 0; i < NAMES; i++) {
                 names.put(member + "." + i, 1L);
@@ -73,7 +73,7 @@ final class Convergence {
         } else {
             // The outermost values are 0 and 1, so that all runs begin with the same spread.
             double value = member < 2 ? member : random.between(0, 1_000_000) / 1e6;
-            node.api().propose(NAME, (Kind<Double>) kind, value);
+            node.api().propose(NAME, (AgreementKind<Double>) kind, value);
         }
     }
 
@@ -104,7 +104,7 @@ final class Convergence {
     private static double lacking(Cluster cluster) {
         double names = cluster.nodes.stream()
                 .mapToInt(node ->
-                        LatticeElement.read(said(node)).value(new Join()).size())
+                        LatticeElement.read(said(node)).value(new MaxMap()).size())
                 .sum();
         return 1 - names / MEMBERS / (MEMBERS * NAMES);
     }

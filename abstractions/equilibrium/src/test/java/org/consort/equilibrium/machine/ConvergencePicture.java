@@ -2,11 +2,11 @@ package org.consort.equilibrium.machine;
 
 import java.util.List;
 import java.util.Locale;
+import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Own;
 
 /** Draws how members converge, as SVG: each run is a thin line, the median a thick one. The result is the same on every machine. */
 final class ConvergencePicture {
@@ -33,7 +33,7 @@ final class ConvergencePicture {
               @media (prefers-color-scheme: light) { text { fill: #57606a } .title { fill: #32383f } }
             """;
 
-    private record Curve(String colour, String label, Kind<?> kind, double loss) {}
+    private record Curve(String colour, String label, AgreementKind<?> kind, double loss) {}
 
     private final StringBuilder svg = new StringBuilder();
 
@@ -51,7 +51,7 @@ final class ConvergencePicture {
         line("<style>");
         svg.append(STYLE);
         line("</style>");
-        Kind<?> midpoint = new Midpoint(Convergence.EPSILON);
+        AgreementKind<?> midpoint = new Midpoint(Convergence.EPSILON);
         panel(
                 56,
                 "Midpoint, when messages get lost",
@@ -64,10 +64,10 @@ final class ConvergencePicture {
                 496,
                 "Each kind, with half of them lost",
                 List.of(
-                        new Curve("a", "Join", new Join(), 0.5),
+                        new Curve("a", "Join", new MaxMap(), 0.5),
                         new Curve("b", "Midpoint", midpoint, 0.5),
                         new Curve("c", "Average", new Average(Convergence.EPSILON), 0.5),
-                        new Curve("d", "a third of the way", new Own("third", Convergence.EPSILON), 0.5)));
+                        new Curve("d", "a third of the way", new CustomKind("third", Convergence.EPSILON), 0.5)));
         line("</svg>");
     }
 

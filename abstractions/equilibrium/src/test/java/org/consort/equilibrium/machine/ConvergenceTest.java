@@ -6,17 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import org.consort.equilibrium.Agreement;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Standing;
 import org.junit.jupiter.api.Test;
 
 /** How members converge on a reliable network, and how many messages and entries that takes. */
 class ConvergenceTest {
 
-    private static <T> List<Agreement<T>> open(Cluster cluster, String name, Kind<T> kind) {
+    private static <T> List<Agreement<T>> open(Cluster cluster, String name, AgreementKind<T> kind) {
         cluster.settled(cluster.at(0).open(name, kind)).orThrow();
         return cluster.nodes.stream()
                 .map(node -> node.api().agreement(name, kind))
@@ -26,13 +26,13 @@ class ConvergenceTest {
     @Test
     void a_join_has_what_everybody_proposed() {
         Cluster cluster = new Cluster(4);
-        List<Agreement<Map<String, Long>>> all = open(cluster, "seen", new Join());
+        List<Agreement<Map<String, Long>>> all = open(cluster, "seen", new MaxMap());
         for (int i = 0; i < 4; i++) {
             all.get(i).propose(Map.of("n" + i, 1L, "top", (long) i));
         }
         cluster.settle();
         for (Agreement<Map<String, Long>> each : all) {
-            Standing<Map<String, Long>> now = each.view().orElseThrow();
+            AgreementStatus<Map<String, Long>> now = each.view().orElseThrow();
             assertEquals(Map.of("n0", 1L, "n1", 1L, "n2", 1L, "n3", 1L, "top", 3L), now.value());
             assertEquals(List.of(0.0, 4, true), List.of(now.spread(), now.contributors(), now.isSettled()));
         }
@@ -46,7 +46,7 @@ class ConvergenceTest {
             all.get(i).propose(i * i * 1.0);
         }
         cluster.settle();
-        Standing<Double> now = all.get(0).view().orElseThrow();
+        AgreementStatus<Double> now = all.get(0).view().orElseThrow();
         assertTrue(now.isSettled() && now.spread() <= 0.001 && now.value() > 0 && now.value() < 16, now.toString());
         all.forEach(each -> assertEquals(now, each.view().orElseThrow()));
     }
@@ -60,7 +60,7 @@ class ConvergenceTest {
         }
         cluster.settle();
         all.forEach(each -> {
-            Standing<Double> now = each.view().orElseThrow();
+            AgreementStatus<Double> now = each.view().orElseThrow();
             assertEquals(0.15, now.value(), 1e-9);
             assertEquals(List.of(0.0, 4, true), List.of(now.spread(), now.contributors(), now.isSettled()));
         });
@@ -84,7 +84,7 @@ class ConvergenceTest {
     @Test
     void an_agreement_that_nobody_uses_costs_nothing_when_members_come_and_go() {
         Cluster cluster = new Cluster(3);
-        open(cluster, "unused", new Join());
+        open(cluster, "unused", new MaxMap());
         open(cluster, "neither", new Average(0.001));
         cluster.join(0);
         cluster.settle();

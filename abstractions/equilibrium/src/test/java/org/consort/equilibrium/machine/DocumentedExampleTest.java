@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.consort.equilibrium.Refusal;
+import org.consort.equilibrium.AgreementError;
 import org.junit.jupiter.api.Test;
 
 /** The example of docs/abstractions/equilibrium.md is the one that is compiled and run here. */
@@ -38,7 +38,7 @@ class DocumentedExampleTest {
             cluster.pass(Cluster.GAP / 10);
         }
         assertEquals(
-                Optional.of(Refusal.NOT_SETTLED),
+                Optional.of(AgreementError.NOT_SETTLED),
                 cluster.settled(readers.get(0).trim()).refusal(),
                 "while they read");
         assertEquals((long) RECORDS, cluster.settled(readers.get(0).trim()).orThrow(), "where the slowest of them is");

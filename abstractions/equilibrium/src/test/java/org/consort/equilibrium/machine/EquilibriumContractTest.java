@@ -8,24 +8,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.Receipt;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.SettledListener;
-import org.consort.equilibrium.Standing;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
 
 class EquilibriumContractTest extends AbstractionContract {
 
-    private static final Kind<Double> AVERAGE = new Average(0.5);
-    private static final Kind<Map<String, Long>> JOIN = new Join();
+    private static final AgreementKind<Double> AVERAGE = new Average(0.5);
+    private static final AgreementKind<Map<String, Long>> JOIN = new MaxMap();
     private static final long VIEW = 1;
 
     @Override
-    protected AbstractionFactory factory() {
+    protected ModelFactory factory() {
         return new EquilibriumFactory();
     }
 
@@ -33,7 +33,7 @@ class EquilibriumContractTest extends AbstractionContract {
     protected boolean register(Object api, Consumer<String> heard) {
         ((Equilibrium) api).onSettled("average", AVERAGE, 1, new SettledListener<>() {
             @Override
-            public void settled(Standing<Double> standing) {
+            public void settled(AgreementStatus<Double> standing) {
                 heard.accept(standing.toString());
             }
 

@@ -12,12 +12,12 @@ import java.util.Optional;
 import org.consort.Reply;
 import org.consort.ReplyException;
 import org.consort.equilibrium.Agreement;
+import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.Average;
+import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Join;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Own;
-import org.consort.equilibrium.Refusal;
 import org.consort.testkit.abstraction.OrderedEntry;
 import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
@@ -37,14 +37,14 @@ class RefusalsTest {
         refused("only finite numbers", () -> load.propose(Double.NEGATIVE_INFINITY));
         refused("use a positive number", () -> new Midpoint(0));
         refused("use a positive number", () -> new Average(Double.NaN));
-        refused("1 to 64 characters", () -> equilibrium.open("a b", new Join()));
+        refused("1 to 64 characters", () -> equilibrium.open("a b", new MaxMap()));
         refused("whose members stop at 0.1", () -> load.onSettled(0.01, now -> {}));
         assertEquals(Optional.empty(), load.view());
     }
 
     @Test
     void a_map_is_copied_and_checked_when_it_is_proposed() {
-        Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new Join());
+        Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new MaxMap());
         cluster.settled(seen.open()).orThrow();
         Map<String, Long> mine = new HashMap<>(Map.of("x", 1L));
         seen.propose(mine);
@@ -61,15 +61,15 @@ class RefusalsTest {
 
     @Test
     void agreements_that_are_none_or_others() {
-        refused(Refusal.NO_SUCH_AGREEMENT, "open it first", () -> load.propose(1.0));
+        refused(AgreementError.NO_SUCH_AGREEMENT, "open it first", () -> load.propose(1.0));
         cluster.settled(load.open()).orThrow();
         Agreement<Double> other = equilibrium.agreement("load", new Average(0.2));
-        refused(Refusal.KIND_DIFFERS, "Average[epsilon=0.1]", () -> other.propose(1.0));
-        refused(Refusal.KIND_DIFFERS, "Join", equilibrium.agreement("load", new Join())::view);
+        refused(AgreementError.KIND_DIFFERS, "Average[epsilon=0.1]", () -> other.propose(1.0));
+        refused(AgreementError.KIND_DIFFERS, "Join", equilibrium.agreement("load", new MaxMap())::view);
         Reply<Long> reply = cluster.settled(other.open());
-        assertEquals(Optional.of(Refusal.KIND_DIFFERS), reply.refusal(), reply.toString());
+        assertEquals(Optional.of(AgreementError.KIND_DIFFERS), reply.refusal(), reply.toString());
         assertEquals(
-                Optional.of(Refusal.KIND_DIFFERS),
+                Optional.of(AgreementError.KIND_DIFFERS),
                 cluster.settled(other.freeze()).refusal());
     }
 
@@ -77,12 +77,13 @@ class RefusalsTest {
     void what_is_not_settled_is_not_frozen() {
         cluster.settled(load.open()).orThrow();
         assertEquals(
-                Optional.of(Refusal.NOT_SETTLED), cluster.settled(load.freeze()).refusal());
+                Optional.of(AgreementError.NOT_SETTLED),
+                cluster.settled(load.freeze()).refusal());
         load.propose(1.0);
         cluster.settle();
         load.propose(5.0);
         assertEquals(
-                Optional.of(Refusal.NOT_SETTLED),
+                Optional.of(AgreementError.NOT_SETTLED),
                 cluster.settled(load.freeze()).refusal(),
                 "with a proposal that others do not know yet");
         Reply<Double> frozen = cluster.settled(load.freeze());
@@ -96,7 +97,7 @@ class RefusalsTest {
 
     @Test
     void joined_values_are_bounded() {
-        Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new Join());
+        Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new MaxMap());
         cluster.settled(seen.open()).orThrow();
         Map<String, Long> most = new HashMap<>();
         for (int i = 0; i < 300; i++) {
@@ -104,7 +105,7 @@ class RefusalsTest {
         }
         seen.propose(most);
         refused(
-                Refusal.TOO_LARGE,
+                AgreementError.TOO_LARGE,
                 "the limit is 65536",
                 () -> seen.propose(Map.of(
                         "y".repeat(256),
@@ -131,9 +132,9 @@ class RefusalsTest {
 
     @Test
     void a_contraction_of_ones_own_is_registered_and_stays_between() {
-        Agreement<Double> own = equilibrium.agreement("own", new Own("wild", 0.1));
+        Agreement<Double> own = equilibrium.agreement("own", new CustomKind("wild", 0.1));
         cluster.settled(own.open()).orThrow();
-        refused(Refusal.NO_SUCH_CONTRACTION, "register it first", () -> own.propose(1.0));
+        refused(AgreementError.NO_SUCH_CONTRACTION, "register it first", () -> own.propose(1.0));
         cluster.nodes.forEach(node -> node.api().contraction("wild", (from, others) -> 1e9));
         refused("already", () -> equilibrium.contraction("wild", (from, others) -> from));
         own.propose(1.0);
@@ -146,7 +147,7 @@ class RefusalsTest {
 
     @Test
     void who_lacks_a_contraction_follows() {
-        Agreement<Double> own = equilibrium.agreement("own", new Own("half", 0.1));
+        Agreement<Double> own = equilibrium.agreement("own", new CustomKind("half", 0.1));
         cluster.settled(own.open()).orThrow();
         for (Cluster.Node node : List.of(cluster.nodes.get(0), cluster.nodes.get(1))) {
             node.api().contraction("half", (from, others) -> (from + others[0]) / 2);
@@ -187,7 +188,7 @@ class RefusalsTest {
         assertTrue(String.valueOf(e.getMessage()).contains(why), e.getMessage());
     }
 
-    private static void refused(Refusal reason, String why, Executable what) {
+    private static void refused(AgreementError reason, String why, Executable what) {
         ReplyException e = assertThrows(ReplyException.class, what);
         assertEquals(Optional.of(reason), e.refusal());
         assertTrue(String.valueOf(e.getMessage()).contains(why), e.getMessage());

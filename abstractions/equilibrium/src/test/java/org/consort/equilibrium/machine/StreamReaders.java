@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
 import org.consort.Reply;
 import org.consort.equilibrium.Agreement;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Standing;
+import org.consort.equilibrium.MaxMap;
 
 /** Several nodes read one long stream, and delete together what all of them have read. */
 final class StreamReaders {
@@ -20,7 +20,7 @@ final class StreamReaders {
 
     StreamReaders(Equilibrium equilibrium, String node) {
         this.node = node;
-        this.read = equilibrium.agreement("read", new Join());
+        this.read = equilibrium.agreement("read", new MaxMap());
         this.pace = equilibrium.agreement("pace", new Average(0.5));
     }
 
@@ -37,7 +37,7 @@ final class StreamReaders {
 
     /** The average speed of the readers, as this node knows it: for a chart, or to find out whether this node is slow. */
     double pace() {
-        return pace.view().map(Standing::value).orElse(0.0);
+        return pace.view().map(AgreementStatus::value).orElse(0.0);
     }
 
     /** Calls back when all nodes know how far each of them is. */

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
 import java.util.Optional;
 import org.consort.equilibrium.Agreement;
+import org.consort.equilibrium.AgreementKind;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Kind;
+import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
-import org.consort.equilibrium.Own;
-import org.consort.equilibrium.Standing;
 import org.consort.testkit.check.ApproximateAgreement;
 import org.consort.testkit.check.ExactMean;
 import org.consort.testkit.check.LatticeAgreement;
@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 class UnreliableNetworkTest {
 
     private static final double EPSILON = 0.001;
-    private static final Kind<Map<String, Long>> JOIN = new Join();
-    private static final Kind<Double> MIDPOINT = new Midpoint(EPSILON);
-    private static final Kind<Double> AVERAGE = new Average(EPSILON);
-    private static final Kind<Double> OWN = new Own("third", EPSILON);
+    private static final AgreementKind<Map<String, Long>> JOIN = new MaxMap();
+    private static final AgreementKind<Double> MIDPOINT = new Midpoint(EPSILON);
+    private static final AgreementKind<Double> AVERAGE = new Average(EPSILON);
+    private static final AgreementKind<Double> OWN = new CustomKind("third", EPSILON);
     private static final int STEPS = 60;
 
     private final LatticeAgreement latticeAgreement = new LatticeAgreement();
@@ -167,9 +167,9 @@ class UnreliableNetworkTest {
         ended(node, "own", OWN).ifPresent(value -> ownHull.ended(node.name(), value));
     }
 
-    private static <T> Optional<T> ended(Cluster.Node node, String name, Kind<T> kind) {
-        Optional<Standing<T>> now = node.api().view(name, kind);
+    private static <T> Optional<T> ended(Cluster.Node node, String name, AgreementKind<T> kind) {
+        Optional<AgreementStatus<T>> now = node.api().view(name, kind);
         now.ifPresent(standing -> assertTrue(standing.isSettled(), name + " at " + node.name() + ": " + standing));
-        return now.map(Standing::value);
+        return now.map(AgreementStatus::value);
     }
 }

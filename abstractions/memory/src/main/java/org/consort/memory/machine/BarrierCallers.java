@@ -8,18 +8,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Reply;
-import org.consort.memory.Passage;
+import org.consort.memory.BarrierResult;
 
 /** The callers of this node that wait at barriers, or whose arrival is on its way to the log. Thread-safe. */
 final class BarrierCallers {
 
     /** @param token identifies the caller in the entry with which it arrives */
-    record Caller(String barrier, long token, CompletableFuture<Reply<Passage>> future) {}
+    record Caller(String barrier, long token, CompletableFuture<Reply<BarrierResult>> future) {}
 
     private final AtomicLong tokens = new AtomicLong();
     private final Map<String, Map<Long, Caller>> byBarrier = new ConcurrentHashMap<>();
 
-    Caller add(String barrier, CompletableFuture<Reply<Passage>> future) {
+    Caller add(String barrier, CompletableFuture<Reply<BarrierResult>> future) {
         Caller caller = new Caller(barrier, tokens.incrementAndGet(), future);
         byBarrier.compute(barrier, (name, known) -> {
             Map<Long, Caller> callers = known == null ? new ConcurrentHashMap<>() : known;
@@ -47,7 +47,7 @@ final class BarrierCallers {
                 .filter(caller -> caller.future().isDone())
                 .map(Caller::token)
                 .sorted(Comparator.reverseOrder())
-                .limit(Passage.PARTIES)
+                .limit(BarrierResult.PARTIES)
                 .toList();
     }
 }

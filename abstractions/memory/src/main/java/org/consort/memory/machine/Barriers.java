@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.consort.MemberId;
-import org.consort.memory.Refusal;
+import org.consort.memory.MemoryError;
 
 /** The barriers, and the parties that wait at them. A barrier exists for as long as anybody waits at it. */
 final class Barriers {
@@ -60,7 +60,7 @@ final class Barriers {
         Barrier barrier = byName.get(name);
         if (barrier != null && barrier.parties != parties) {
             throw new DeclinedException(
-                    Refusal.PARTIES_DIFFER,
+                    MemoryError.PARTIES_DIFFER,
                     "at barrier '" + name + "' " + barrier.arrivals.size() + " wait for " + barrier.parties
                             + " parties, not " + parties);
         }
@@ -70,7 +70,7 @@ final class Barriers {
         }
         if (waiting >= Limits.ARRIVALS) {
             throw new DeclinedException(
-                    Refusal.LIMIT,
+                    MemoryError.LIMIT,
                     Limits.ARRIVALS + " wait at barriers already: no more are possible before some pass");
         }
         admit(name, parties).arrivals.add(arrival);

@@ -1,20 +1,20 @@
 package org.consort.memory.machine;
 
-import org.consort.memory.Refusal;
+import org.consort.memory.MemoryError;
 
 /** The memory refuses a request before it has changed anything. This is an expected outcome, so the exception has no stack trace. */
 final class DeclinedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    private final Refusal reason;
+    private final MemoryError reason;
 
-    DeclinedException(Refusal reason, String detail) {
+    DeclinedException(MemoryError reason, String detail) {
         super(detail, null, false, false);
         this.reason = reason;
     }
 
-    Refusal reason() {
+    MemoryError reason() {
         return reason;
     }
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.consort.memory.Publication;
+import org.consort.memory.ReleasedWrites;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalRegistry {
 
     private final AtomicReference<@Nullable MemoryStateMachine> serving = new AtomicReference<>();
-    private final Map<Long, Publication> publications = new ConcurrentHashMap<>();
+    private final Map<Long, ReleasedWrites> publications = new ConcurrentHashMap<>();
     private final BarrierCallers barrierCallers = new BarrierCallers();
     private final AtomicLong tokens = new AtomicLong();
     private final Watchers watchers = new Watchers(this);
@@ -58,15 +58,15 @@ final class LocalRegistry {
     }
 
     /** Registers what a session publishes, and returns its token. */
-    long register(Publication publication) {
+    long register(ReleasedWrites publication) {
         long token = tokens.incrementAndGet();
         publications.put(token, publication);
         return token;
     }
 
     /** Settles a publication, if it is not settled yet. */
-    void settle(long token, Publication.Fate fate) {
-        Publication publication = publications.remove(token);
+    void settle(long token, ReleasedWrites.Fate fate) {
+        ReleasedWrites publication = publications.remove(token);
         if (publication != null) {
             publication.settle(fate);
         }

@@ -15,13 +15,13 @@ import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.Reply;
 import org.consort.ReplyException;
-import org.consort.memory.Area;
+import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
-import org.consort.memory.Passage;
-import org.consort.memory.Publication;
 import org.consort.memory.RegionInfo;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionView;
+import org.consort.memory.RegionWatch;
+import org.consort.memory.ReleasedWrites;
 
 /**
  * The {@link Memory} that users call, on any thread and across all incarnations of the member. It turns calls into log
@@ -68,16 +68,17 @@ final class MemoryApi implements Memory {
     }
 
     @Override
-    public CompletableFuture<Reply<Passage>> barrier(String name, int parties) {
+    public CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties) {
         RegionNames.check(name);
-        if (parties < 1 || parties > Passage.PARTIES) {
-            throw new IllegalArgumentException("a barrier of " + parties + " parties: use 1 to " + Passage.PARTIES);
+        if (parties < 1 || parties > BarrierResult.PARTIES) {
+            throw new IllegalArgumentException(
+                    "a barrier of " + parties + " parties: use 1 to " + BarrierResult.PARTIES);
         }
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return notYet();
         }
-        CompletableFuture<Reply<Passage>> passed = at.get().context().future();
+        CompletableFuture<Reply<BarrierResult>> passed = at.get().context().future();
         BarrierCallers callers = registry.barrierCallers();
         BarrierCallers.Caller caller = callers.add(name, passed);
         // A party that gives up and arrives again must not count twice. Its withdrawal may come later than this entry.
@@ -95,12 +96,12 @@ final class MemoryApi implements Memory {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> withdraw(String barrier) {
+    public CompletableFuture<Reply<Long>> leaveBarrier(String barrier) {
         return submit(RequestCodec.withdraw(RegionNames.check(barrier)), ResponseCodec::index);
     }
 
     @Override
-    public Registration watch(Watch watch, WatchListener listener) {
+    public Registration watch(RegionWatch watch, RegionListener listener) {
         RegionNames.check(watch.region());
         return registry.watchers().add(watch, requireNonNull(listener, "listener"));
     }
@@ -150,24 +151,24 @@ final class MemoryApi implements Memory {
     }
 
     @Override
-    public Optional<Area> area(String region) {
+    public Optional<RegionView> area(String region) {
         MemoryState state = state();
         RegionBytes found = state.regions().get(region);
-        boolean gone = found != null && found.stamp() == Area.ENDED;
+        boolean gone = found != null && found.stamp() == RegionView.ENDED;
         if (gone && state == state() && state.regions().get(region) == found) {
             throw new ReplyException(new Reply.Rejected<>(
                     Outcome.Reason.NOT_A_MEMBER,
                     "this node has released its regions to make room for the group's, and does not have those yet: "
-                            + group.why()));
+                            + group.stateDetail()));
         }
         return gone ? area(region) : Optional.ofNullable(found);
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> publish(Publication publication) {
+    public CompletableFuture<Reply<Long>> publish(ReleasedWrites publication) {
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
-            publication.settle(Publication.Fate.RETURNED);
+            publication.settle(ReleasedWrites.Fate.RETURNED);
             return notYet();
         }
         long token = registry.register(publication);
@@ -178,7 +179,9 @@ final class MemoryApi implements Memory {
                     // If this member has applied the entry, the state machine has already settled the publication.
                     registry.settle(
                             token,
-                            outcome instanceof Outcome.Rejected ? Publication.Fate.RETURNED : Publication.Fate.UNKNOWN);
+                            outcome instanceof Outcome.Rejected
+                                    ? ReleasedWrites.Fate.RETURNED
+                                    : ReleasedWrites.Fate.UNKNOWN);
                     return ResponseCodec.number(outcome);
                 });
     }
@@ -192,8 +195,8 @@ final class MemoryApi implements Memory {
 
     /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
     private <T> CompletableFuture<Reply<T>> notYet() {
-        return CompletableFuture.completedFuture(
-                new Reply.Rejected<>(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.why()));
+        return CompletableFuture.completedFuture(new Reply.Rejected<>(
+                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail()));
     }
 
     private MemoryState state() {

@@ -17,22 +17,22 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.View;
-import org.consort.memory.Passage;
-import org.consort.memory.Publication;
-import org.consort.memory.Refusal;
+import org.consort.memory.BarrierResult;
+import org.consort.memory.MemoryError;
 import org.consort.memory.RegionInfo;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.memory.ReleasedWrites;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the entries of the log, the same at every member. Each request is executed completely or not at all. */
-final class MemoryStateMachine implements Abstraction {
+final class MemoryStateMachine implements StateMachine {
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Context context;
+    private final StateMachineContext context;
     private final LocalRegistry registry;
     private final MemberId self;
     private final AtomicReference<@Nullable MemoryState> restored = new AtomicReference<>();
@@ -42,14 +42,14 @@ final class MemoryStateMachine implements Abstraction {
     private boolean serves;
     private long line;
 
-    MemoryStateMachine(Context context, LocalRegistry registry) {
+    MemoryStateMachine(StateMachineContext context, LocalRegistry registry) {
         this.context = context;
         this.registry = registry;
         this.self = context.group().self();
     }
 
     /** Any thread. */
-    Context context() {
+    StateMachineContext context() {
         return context;
     }
 
@@ -77,7 +77,9 @@ final class MemoryStateMachine implements Abstraction {
             return entry.isLocal() ? ResponseCodec.refused(declined.reason(), declined.detail()) : NOTHING;
         } catch (MalformedException e) {
             registry.counters().malformed.increment();
-            return entry.isLocal() ? ResponseCodec.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())) : NOTHING;
+            return entry.isLocal()
+                    ? ResponseCodec.refused(MemoryError.MALFORMED, String.valueOf(e.getMessage()))
+                    : NOTHING;
         } finally {
             state.at(entry.epoch(), entry.index());
         }
@@ -97,11 +99,11 @@ final class MemoryStateMachine implements Abstraction {
 
     private ByteBuffer write(Entry entry, RequestReader in) {
         long token = in.i64();
-        Publication.Fate fate = Publication.Fate.RETURNED;
+        ReleasedWrites.Fate fate = ReleasedWrites.Fate.RETURNED;
         try {
             WriteOperation operation = WriteOperation.read(in, state.regions());
             long before = operation.write();
-            fate = Publication.Fate.APPLIED;
+            fate = ReleasedWrites.Fate.APPLIED;
             // Before it looks for watches: one that is added now begins either before this entry or after it.
             state.at(entry.epoch(), entry.index());
             registry.watchers().wrote(this, entry.index(), operation);
@@ -127,13 +129,14 @@ final class MemoryStateMachine implements Abstraction {
         }
         if (regions.sizeBytes() > limit - size) {
             throw new DeclinedException(
-                    Refusal.QUOTA,
+                    MemoryError.QUOTA,
                     "region '" + name + "' of " + size + " bytes: all regions together have " + regions.sizeBytes()
                             + " already, and the setting memory.limit.bytes allows " + limit);
         }
         if (regions.all().size() >= Limits.REGIONS) {
             throw new DeclinedException(
-                    Refusal.LIMIT, "there are " + Limits.REGIONS + " regions, no more are possible: drop one first");
+                    MemoryError.LIMIT,
+                    "there are " + Limits.REGIONS + " regions, no more are possible: drop one first");
         }
         regions.add(new RegionBytes(name, entry.index(), size));
         return ResponseCodec.number(entry.index());
@@ -142,7 +145,7 @@ final class MemoryStateMachine implements Abstraction {
     private static ByteBuffer existing(RegionBytes there, long size) {
         if (there.sizeBytes() != size) {
             throw new DeclinedException(
-                    Refusal.REGION_EXISTS,
+                    MemoryError.REGION_EXISTS,
                     "region '" + there.name() + "' already exists and has " + there.sizeBytes() + " bytes, not "
                             + size);
         }
@@ -161,9 +164,9 @@ final class MemoryStateMachine implements Abstraction {
     private ByteBuffer arrive(Entry entry, RequestReader in) {
         long token = in.i64();
         String name = in.name();
-        int parties = in.i32(1, Passage.PARTIES);
+        int parties = in.i32(1, BarrierResult.PARTIES);
         Set<Long> givenUp = new HashSet<>();
-        for (int left = in.i32(0, Passage.PARTIES); left > 0; left--) {
+        for (int left = in.i32(0, BarrierResult.PARTIES); left > 0; left--) {
             givenUp.add(in.i64());
         }
         in.done();
@@ -180,7 +183,7 @@ final class MemoryStateMachine implements Abstraction {
         }
         Receipt receipt = new Receipt(entry.epoch(), entry.index());
         for (int i = 0; i < passed.size(); i++) {
-            tell(passed.get(i), new Reply.Done<>(receipt, new Passage(entry.index(), i)));
+            tell(passed.get(i), new Reply.Done<>(receipt, new BarrierResult(entry.index(), i)));
         }
         return ResponseCodec.number(passed.size() - 1);
     }
@@ -202,7 +205,7 @@ final class MemoryStateMachine implements Abstraction {
                 .remove(name, arrival -> arrival.member().equals(entry.sender()))
                 .forEach(arrival -> tell(
                         arrival,
-                        new Reply.Refused<>(Refusal.WITHDRAWN, "this node withdrew from barrier '" + name + "'")));
+                        new Reply.Refused<>(MemoryError.WITHDRAWN, "this node withdrew from barrier '" + name + "'")));
         return NOTHING;
     }
 
@@ -223,7 +226,7 @@ final class MemoryStateMachine implements Abstraction {
                         tell(arrival, new Reply.Unknown<>("its arrival at '" + barrier + "' was abandoned")));
     }
 
-    private void tell(BarrierArrival arrival, Reply<Passage> reply) {
+    private void tell(BarrierArrival arrival, Reply<BarrierResult> reply) {
         arrival.takeCaller().ifPresent(caller -> {
             registry.barrierCallers().remove(caller);
             context.complete(() -> caller.future().complete(reply));

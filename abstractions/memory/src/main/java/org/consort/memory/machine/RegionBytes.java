@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.consort.memory.Area;
+import org.consort.memory.RegionView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A snapshot copies the table of chunks. The first write to a chunk after that copies the chunk, unless it was already
  * written out ({@link FrozenChunks}).
  */
-final class RegionBytes implements Area {
+final class RegionBytes implements RegionView {
 
     static final int CHUNK_WORDS = 1 << 13;
     static final long CHUNK_BYTES = (long) CHUNK_WORDS * Long.BYTES;

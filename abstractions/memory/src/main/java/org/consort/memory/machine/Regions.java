@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.memory.Refusal;
-import org.consort.spi.Nearest;
+import org.consort.memory.MemoryError;
+import org.consort.spi.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 
 /** The regions: by id for entries, on the group's thread; by name for any thread. */
@@ -61,7 +61,7 @@ final class Regions {
         RegionBytes found = byId.get(id);
         if (found == null) {
             throw new DeclinedException(
-                    Refusal.NO_SUCH_REGION,
+                    MemoryError.NO_SUCH_REGION,
                     "the region that entry " + id + " created no longer exists: discard what was written to it");
         }
         return found;
@@ -75,9 +75,9 @@ final class Regions {
     RegionBytes named(String name) {
         RegionBytes found = byName.get(name);
         if (found == null) {
-            String likest = String.join("', '", Nearest.to(name, byName.keySet()));
+            String likest = String.join("', '", NameSuggestions.to(name, byName.keySet()));
             throw new DeclinedException(
-                    Refusal.NO_SUCH_REGION,
+                    MemoryError.NO_SUCH_REGION,
                     "there is no region '" + name + "': "
                             + (likest.isEmpty() ? "create it first" : "nearest known: '" + likest + "'"));
         }

@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consort.memory.Atomic;
-import org.consort.memory.Publication;
-import org.consort.memory.Run;
-import org.consort.memory.Type;
+import org.consort.memory.AtomicOperation;
+import org.consort.memory.NumberType;
+import org.consort.memory.ReleasedWrites;
+import org.consort.memory.WrittenRange;
 
 /** Encodes requests as log entries. The first byte is the kind of request. */
 final class RequestCodec {
@@ -27,18 +27,18 @@ final class RequestCodec {
     private RequestCodec() {}
 
     /** Writes runs, region by region, and an atomic operation after them. */
-    static ByteBuffer write(long token, Publication publication) {
+    static ByteBuffer write(long token, ReleasedWrites publication) {
         return write(token, publication.runs(), publication.atomic());
     }
 
-    static ByteBuffer write(long token, List<Run> runs, Optional<Atomic> atomic) {
-        List<List<Run>> groups = groups(runs);
+    static ByteBuffer write(long token, List<WrittenRange> runs, Optional<AtomicOperation> atomic) {
+        List<List<WrittenRange>> groups = groups(runs);
         int size = 1 + Long.BYTES + Integer.BYTES + groups.size() * GROUP + 1 + ATOMIC;
-        for (Run run : runs) {
+        for (WrittenRange run : runs) {
             size += RUN + run.bytes().length;
         }
         RequestWriter out = new RequestWriter(size).u8(WRITE).i64(token).i32(groups.size());
-        for (List<Run> group : groups) {
+        for (List<WrittenRange> group : groups) {
             out.i64(group.get(0).region()).i32(group.size());
             group.forEach(run -> out.i64(run.offset()).i32(run.bytes().length).raw(run.bytes()));
         }
@@ -46,19 +46,19 @@ final class RequestCodec {
         return out.done();
     }
 
-    private static void write(RequestWriter out, Atomic atomic) {
+    private static void write(RequestWriter out, AtomicOperation atomic) {
         out.u8(1 + atomic.kind().ordinal())
                 .i64(atomic.region())
                 .i64(atomic.offset())
-                .u8(Type.all().indexOf(atomic.type()))
+                .u8(NumberType.all().indexOf(atomic.type()))
                 .i64(atomic.expected())
                 .i64(atomic.operand());
     }
 
-    private static List<List<Run>> groups(List<Run> runs) {
-        List<List<Run>> groups = new ArrayList<>(1);
-        for (Run run : runs) {
-            List<Run> last = groups.isEmpty() ? List.of() : groups.get(groups.size() - 1);
+    private static List<List<WrittenRange>> groups(List<WrittenRange> runs) {
+        List<List<WrittenRange>> groups = new ArrayList<>(1);
+        for (WrittenRange run : runs) {
+            List<WrittenRange> last = groups.isEmpty() ? List.of() : groups.get(groups.size() - 1);
             if (last.isEmpty() || last.get(0).region() != run.region()) {
                 last = new ArrayList<>();
                 groups.add(last);

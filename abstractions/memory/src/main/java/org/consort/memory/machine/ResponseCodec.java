@@ -6,8 +6,8 @@ import java.util.function.BiFunction;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
-import org.consort.memory.Passage;
-import org.consort.memory.Refusal;
+import org.consort.memory.BarrierResult;
+import org.consort.memory.MemoryError;
 
 /**
  * Encodes the state machine's responses to submitters, and turns them into replies for users. The first byte is the kind of
@@ -20,11 +20,11 @@ final class ResponseCodec {
     private static final int WAITING = 2;
     private static final ByteBuffer WAITS =
             ByteBuffer.wrap(new byte[] {WAITING}).asReadOnlyBuffer();
-    private static final Refusal[] REASONS = Refusal.values();
+    private static final MemoryError[] REASONS = MemoryError.values();
 
     private ResponseCodec() {}
 
-    static ByteBuffer refused(Refusal reason, String detail) {
+    static ByteBuffer refused(MemoryError reason, String detail) {
         byte[] text = detail.getBytes(StandardCharsets.UTF_8);
         return new RequestWriter(2 + text.length)
                 .u8(REFUSED)
@@ -56,8 +56,8 @@ final class ResponseCodec {
     }
 
     /** The reply to the party that arrived last at a barrier. */
-    static Reply<Passage> passage(Outcome outcome) {
-        return reply(outcome, (receipt, in) -> new Passage(receipt.index(), (int) in.i64()));
+    static Reply<BarrierResult> passage(Outcome outcome) {
+        return reply(outcome, (receipt, in) -> new BarrierResult(receipt.index(), (int) in.i64()));
     }
 
     /** The reply for any outcome except an acknowledgement. */

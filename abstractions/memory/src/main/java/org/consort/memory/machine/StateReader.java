@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.consort.MemberId;
-import org.consort.memory.Passage;
+import org.consort.memory.BarrierResult;
 import org.consort.memory.RegionInfo;
 
 /** Reads what {@link StateSnapshot} wrote, chunk by chunk. Checks everything, and throws an {@link IOException} if the data is invalid. */
@@ -70,7 +70,7 @@ final class StateReader {
             String name = in.readUTF();
             check(RegionNames.isName(name) && name.compareTo(before) > 0, "barriers out of order");
             before = name;
-            int parties = count(Passage.PARTIES);
+            int parties = count(BarrierResult.PARTIES);
             int arrivals = count(parties);
             check(arrivals > 0 && arrivals < parties, "an invalid barrier");
             readArrivals(state, name, parties, arrivals);

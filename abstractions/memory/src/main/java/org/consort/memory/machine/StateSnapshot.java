@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.LongBuffer;
 import java.util.List;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 
 /**
  * Writes the state as of one log position, while the log continues. Names and barriers are captured at once. Of the bytes,

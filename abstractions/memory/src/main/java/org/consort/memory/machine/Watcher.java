@@ -7,9 +7,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.memory.Change;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
+import org.consort.memory.MemoryEvent;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionWatch;
 
 /**
  * One registration. The group's thread puts events into a bounded queue, and the callback thread delivers them to the
@@ -29,7 +29,7 @@ final class Watcher {
      *
      * @param index up to which the listener knows everything after this event
      */
-    private record Event(Kind kind, long index, List<Change> changes, long bytes) {}
+    private record Event(Kind kind, long index, List<MemoryEvent> changes, long bytes) {}
 
     private enum Kind {
         CHANGED,
@@ -40,8 +40,8 @@ final class Watcher {
         REACHED
     }
 
-    private final Watch watch;
-    private final WatchListener listener;
+    private final RegionWatch watch;
+    private final RegionListener listener;
     private final LocalRegistry registry;
     private final Queue<Event> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
@@ -52,11 +52,11 @@ final class Watcher {
     private long missed;
 
     /** The changes of the entry that is applied, and their size. Group's thread. */
-    private List<Change> gathered = new ArrayList<>(1);
+    private List<MemoryEvent> gathered = new ArrayList<>(1);
 
     private long gatheredBytes;
 
-    Watcher(Watch watch, WatchListener listener, LocalRegistry registry) {
+    Watcher(RegionWatch watch, RegionListener listener, LocalRegistry registry) {
         this.watch = watch;
         this.listener = listener;
         this.registry = registry;
@@ -201,7 +201,7 @@ final class Watcher {
         long from = Math.max(offset, watch.offset());
         long to = Math.min(offset + written.remaining(), end());
         ByteBuffer part = written.slice((int) (from - offset), (int) (to - from));
-        gathered.add(new Change(from, Watchers.copy(part)));
+        gathered.add(new MemoryEvent(from, Watchers.copy(part)));
         gatheredBytes += EVENT_BYTES + (to - from);
         return gathered.size() == 1;
     }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Registration;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
-import org.consort.spi.abstraction.IntervalTree;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionWatch;
+import org.consort.spi.model.IntervalTree;
 
 /** The registered watches. */
 final class Watchers {
@@ -21,7 +21,7 @@ final class Watchers {
     /** See {@link org.consort.View#line}. 0 before the first view. */
     private volatile long line;
 
-    private final Map<Watch, Watcher> all = new ConcurrentHashMap<>();
+    private final Map<RegionWatch, Watcher> all = new ConcurrentHashMap<>();
     private final IntervalTree<Place, Watcher> index =
             new IntervalTree<>(Comparator.comparing(Place::region).thenComparingLong(Place::offset));
 
@@ -29,7 +29,7 @@ final class Watchers {
         this.registry = registry;
     }
 
-    Registration add(Watch watch, WatchListener listener) {
+    Registration add(RegionWatch watch, RegionListener listener) {
         Watcher watcher = new Watcher(watch, listener, registry);
         if (all.putIfAbsent(watch, watcher) != null) {
             throw new IllegalStateException(

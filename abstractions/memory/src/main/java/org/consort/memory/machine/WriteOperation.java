@@ -3,9 +3,9 @@ package org.consort.memory.machine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.consort.memory.Atomic;
-import org.consort.memory.Refusal;
-import org.consort.memory.Type;
+import org.consort.memory.AtomicOperation;
+import org.consort.memory.MemoryError;
+import org.consort.memory.NumberType;
 import org.jspecify.annotations.Nullable;
 
 /** What an entry writes. It is checked as a whole first, and then executed as a whole. One entry at a time, on the group's thread. */
@@ -14,12 +14,12 @@ final class WriteOperation {
     /** Bytes in the entry, and where they are written. An atomic operation is in {@link #atomic}. */
     record Part(RegionBytes region, long offset, int position, int length) {}
 
-    private static final Atomic.Kind[] KINDS = Atomic.Kind.values();
+    private static final AtomicOperation.Kind[] KINDS = AtomicOperation.Kind.values();
 
     private final RequestReader in;
     private final List<Part> parts = new ArrayList<>(2);
     private final List<RegionBytes> touched = new ArrayList<>(1);
-    private @Nullable Atomic atomic;
+    private @Nullable AtomicOperation atomic;
     private @Nullable RegionBytes target;
     private long before;
     private long after;
@@ -60,18 +60,18 @@ final class WriteOperation {
         int type = in.u8();
         long expected = in.i64();
         long operand = in.i64();
-        if (kind > KINDS.length || type >= Type.all().size()) {
+        if (kind > KINDS.length || type >= NumberType.all().size()) {
             throw new MalformedException("operation " + kind + " of a number of type " + type);
         }
-        Type<?> number = Type.all().get(type);
+        NumberType<?> number = NumberType.all().get(type);
         check(region, offset, number.width());
         if (offset % number.width() != 0) {
             throw new DeclinedException(
-                    Refusal.MISALIGNED,
+                    MemoryError.MISALIGNED,
                     "an atomic operation on a " + number + " at " + offset + ": use a multiple of " + number.width());
         }
         try {
-            atomic = new Atomic(KINDS[kind - 1], region.id(), offset, number, expected, operand);
+            atomic = new AtomicOperation(KINDS[kind - 1], region.id(), offset, number, expected, operand);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
@@ -82,7 +82,7 @@ final class WriteOperation {
     private static void check(RegionBytes region, long offset, int length) {
         if (offset < 0 || offset > region.sizeBytes() - length) {
             throw new DeclinedException(
-                    Refusal.OUT_OF_RANGE,
+                    MemoryError.OUT_OF_RANGE,
                     length + " bytes at " + offset + " of region '" + region.name() + "', which has "
                             + region.sizeBytes() + " bytes");
         }
@@ -118,7 +118,7 @@ final class WriteOperation {
     /** Whether the atomic operation wrote something. It did not if it found another value than the expected one. */
     private boolean isChanged() {
         return atomic != null
-                && (atomic.kind() != Atomic.Kind.EXCHANGE_IF
+                && (atomic.kind() != AtomicOperation.Kind.EXCHANGE_IF
                         || before == (atomic.expected() & atomic.type().mask()));
     }
 

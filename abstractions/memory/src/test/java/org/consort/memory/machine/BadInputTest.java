@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import org.consort.memory.Freshness;
 import org.consort.memory.Memory;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
+import org.consort.memory.RegionWatch;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
-import org.consort.memory.Watch;
+import org.consort.memory.StalenessBound;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -31,20 +31,20 @@ class BadInputTest {
     void a_length_that_is_none_is_said_at_once() {
         says("read 0 to 65536", () -> region.getVolatile(0, -1));
         says("read 0 to 65536", () -> region.getAcquire(0, Region.RANGE_BYTES + 1));
-        says("1 byte at least", () -> Watch.of("r", 0, 0));
+        says("1 byte at least", () -> RegionWatch.of("r", 0, 0));
     }
 
     @Test
     void a_bound_of_staleness_that_is_none_is_said_however_it_is_made() {
-        says("use 0 to", () -> new Freshness.Age(Duration.ofSeconds(Long.MAX_VALUE)));
-        says("use 0 to", () -> Freshness.within(Duration.ofMillis(-1)));
-        says("use 0 at least", () -> new Freshness.Behind(-1));
+        says("use 0 to", () -> new StalenessBound.Age(Duration.ofSeconds(Long.MAX_VALUE)));
+        says("use 0 to", () -> StalenessBound.within(Duration.ofMillis(-1)));
+        says("use 0 at least", () -> new StalenessBound.Behind(-1));
     }
 
     @Test
     void nothing_in_the_place_of_something_is_named_at_once() {
-        assertNamed("value", () -> region.getAndAdd(Type.LONG, 0, null));
-        assertNamed("listener", () -> memory.watch(Watch.of("r"), null));
+        assertNamed("value", () -> region.getAndAdd(NumberType.LONG, 0, null));
+        assertNamed("listener", () -> memory.watch(RegionWatch.of("r"), null));
         assertEquals(0, region.getLong(0));
     }
 

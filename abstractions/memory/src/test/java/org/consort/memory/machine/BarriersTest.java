@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.consort.Reply;
-import org.consort.memory.Passage;
-import org.consort.memory.Refusal;
+import org.consort.memory.BarrierResult;
+import org.consort.memory.MemoryError;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
 import org.junit.jupiter.api.Test;
@@ -24,29 +24,29 @@ class BarriersTest {
 
     @Test
     void the_last_to_come_lets_all_pass_at_one_place_of_the_log() {
-        List<CompletableFuture<Reply<Passage>>> waiting = new ArrayList<>();
+        List<CompletableFuture<Reply<BarrierResult>>> waiting = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             waiting.forEach(each -> assertFalse(each.isDone()));
-            waiting.add(cluster.at(i).barrier("b", 3));
+            waiting.add(cluster.at(i).awaitBarrier("b", 3));
             cluster.settle();
         }
         long index = cluster.at(0).position().index();
         for (int i = 0; i < 3; i++) {
-            assertEquals(new Passage(index, i), waiting.get(i).join().orThrow());
+            assertEquals(new BarrierResult(index, i), waiting.get(i).join().orThrow());
         }
-        assertTrue(cluster.settled(cluster.at(1).barrier("b", 1)).isDone());
+        assertTrue(cluster.settled(cluster.at(1).awaitBarrier("b", 1)).isDone());
     }
 
     @Test
     void who_passes_sees_what_was_written_before_by_those_who_came() {
         cluster.settled(cluster.at(0).create("r", 64)).orThrow();
         List<Region> regions = new ArrayList<>();
-        List<CompletableFuture<Reply<Passage>>> passed = new ArrayList<>();
+        List<CompletableFuture<Reply<BarrierResult>>> passed = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Session session = Session.on(cluster.at(i));
             Region region = session.region("r");
             region.setLong(8L * i, i + 1);
-            passed.add(session.barrier("b", 3));
+            passed.add(session.awaitBarrier("b", 3));
             regions.add(region);
         }
         cluster.settle();
@@ -61,57 +61,59 @@ class BarriersTest {
     @Test
     void who_waited_when_the_bundle_was_replaced_does_not_count_though_the_group_is_busy_then() {
         Cluster.Node node = cluster.nodes.get(0);
-        cluster.at(0).barrier("b", 2);
+        cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
         node.rejects = true;
         node.restore(node.save());
-        var first = cluster.at(1).barrier("other", 1);
+        var first = cluster.at(1).awaitBarrier("other", 1);
         cluster.settle();
         assertTrue(first.join().isDone());
         node.rejects = false;
         node.takeAlarms().forEach(node.machine::alarm);
         cluster.settle();
-        var second = cluster.at(1).barrier("b", 2);
+        var second = cluster.at(1).awaitBarrier("b", 2);
         cluster.settle();
         assertFalse(second.isDone(), "it passed with somebody who does not wait any more");
     }
 
     @Test
     void who_has_given_up_does_not_count() {
-        CompletableFuture<Reply<Passage>> cancelled = cluster.at(0).barrier("b", 2);
+        CompletableFuture<Reply<BarrierResult>> cancelled = cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
         cancelled.cancel(false);
         // This one gives up before its arrival is in the log.
-        cluster.at(0).barrier("b", 2).completeExceptionally(new TimeoutException());
+        cluster.at(0).awaitBarrier("b", 2).completeExceptionally(new TimeoutException());
         cluster.settle();
-        CompletableFuture<Reply<Passage>> ofSession = Session.on(cluster.at(0)).barrier("b", 2);
+        CompletableFuture<Reply<BarrierResult>> ofSession =
+                Session.on(cluster.at(0)).awaitBarrier("b", 2);
         cluster.settle();
         ofSession.cancel(false);
         cluster.settle();
 
-        CompletableFuture<Reply<Passage>> one = cluster.at(1).barrier("b", 2);
+        CompletableFuture<Reply<BarrierResult>> one = cluster.at(1).awaitBarrier("b", 2);
         cluster.settle();
 
         assertFalse(one.isDone(), "it passed with somebody who does not wait any more");
-        assertTrue(cluster.settled(cluster.at(2).barrier("b", 2)).isDone());
+        assertTrue(cluster.settled(cluster.at(2).awaitBarrier("b", 2)).isDone());
     }
 
     @Test
     void who_gives_up_and_arrives_again_at_once_counts_once() {
-        var applied = cluster.at(0).barrier("b", 2);
+        var applied = cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
-        var onItsWay = new CompletableFuture<CompletableFuture<Reply<Passage>>>();
+        var onItsWay = new CompletableFuture<CompletableFuture<Reply<BarrierResult>>>();
         // This stage runs before those that the state machine has added.
         var unused = applied.whenComplete(
-                (reply, gaveUp) -> onItsWay.complete(cluster.at(0).barrier("b", 2)));
+                (reply, gaveUp) -> onItsWay.complete(cluster.at(0).awaitBarrier("b", 2)));
         applied.cancel(false);
         onItsWay.join().cancel(false);
 
-        var last = cluster.at(0).barrier("b", 2);
+        var last = cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
 
         assertFalse(last.isDone(), "it passed with itself");
-        assertEquals(1, cluster.settled(cluster.at(1).barrier("b", 2)).orThrow().arrival());
+        assertEquals(
+                1, cluster.settled(cluster.at(1).awaitBarrier("b", 2)).orThrow().arrival());
         assertEquals(0, last.join().orThrow().arrival());
     }
 
@@ -120,9 +122,9 @@ class BarriersTest {
         cluster.settled(cluster.at(0).create("r", 8)).orThrow();
         Session session = Session.on(cluster.at(0));
         session.region("r").setLong(0, 1);
-        var first = session.barrier("b", 2);
+        var first = session.awaitBarrier("b", 2);
         cluster.settle();
-        var again = first.exceptionallyCompose(gaveUp -> session.barrier("b", 2));
+        var again = first.exceptionallyCompose(gaveUp -> session.awaitBarrier("b", 2));
 
         first.cancel(false);
         cluster.settle();
@@ -132,12 +134,12 @@ class BarriersTest {
 
     @Test
     void who_completes_the_future_with_a_value_of_its_own_does_not_count() {
-        var first = cluster.at(0).barrier("b", 2);
+        var first = cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
         first.complete(new Reply.Unknown<>("as by completeOnTimeout"));
         cluster.settle();
 
-        var other = cluster.at(1).barrier("b", 2);
+        var other = cluster.at(1).awaitBarrier("b", 2);
         cluster.settle();
 
         assertFalse(other.isDone(), "it passed with somebody who does not wait any more");
@@ -145,51 +147,52 @@ class BarriersTest {
 
     @Test
     void who_leaves_the_view_does_not_count() {
-        CompletableFuture<Reply<Passage>> gone = cluster.at(2).barrier("b", 2);
+        CompletableFuture<Reply<BarrierResult>> gone = cluster.at(2).awaitBarrier("b", 2);
         cluster.settle();
         cluster.crash(2);
         assertInstanceOf(Reply.Unknown.class, gone.join());
-        CompletableFuture<Reply<Passage>> one = cluster.at(0).barrier("b", 2);
+        CompletableFuture<Reply<BarrierResult>> one = cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
         assertFalse(one.isDone());
-        assertEquals(1, cluster.settled(cluster.at(1).barrier("b", 2)).orThrow().arrival());
+        assertEquals(
+                1, cluster.settled(cluster.at(1).awaitBarrier("b", 2)).orThrow().arrival());
         assertEquals(0, one.join().orThrow().arrival());
     }
 
     @Test
     void another_number_of_parties_is_refused_as_long_as_somebody_waits() {
-        CompletableFuture<Reply<Passage>> one = cluster.at(0).barrier("b", 3);
+        CompletableFuture<Reply<BarrierResult>> one = cluster.at(0).awaitBarrier("b", 3);
         cluster.settle();
         assertEquals(
-                Optional.of(Refusal.PARTIES_DIFFER),
-                cluster.settled(cluster.at(1).barrier("b", 2)).refusal());
-        assertTrue(cluster.settled(cluster.at(0).withdraw("b")).isDone());
-        assertEquals(Optional.of(Refusal.WITHDRAWN), one.join().refusal());
-        CompletableFuture<Reply<Passage>> two = cluster.at(1).barrier("b", 2);
-        assertTrue(cluster.settled(cluster.at(2).barrier("b", 2)).isDone());
+                Optional.of(MemoryError.PARTIES_DIFFER),
+                cluster.settled(cluster.at(1).awaitBarrier("b", 2)).refusal());
+        assertTrue(cluster.settled(cluster.at(0).leaveBarrier("b")).isDone());
+        assertEquals(Optional.of(MemoryError.WITHDRAWN), one.join().refusal());
+        CompletableFuture<Reply<BarrierResult>> two = cluster.at(1).awaitBarrier("b", 2);
+        assertTrue(cluster.settled(cluster.at(2).awaitBarrier("b", 2)).isDone());
         assertTrue(two.join().isDone());
     }
 
     @Test
     void a_joiner_finds_who_waits_and_can_be_the_last() {
-        CompletableFuture<Reply<Passage>> one = cluster.at(0).barrier("b", 2);
+        CompletableFuture<Reply<BarrierResult>> one = cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
         cluster.join();
-        assertTrue(cluster.settled(cluster.at(3).barrier("b", 2)).isDone());
+        assertTrue(cluster.settled(cluster.at(3).awaitBarrier("b", 2)).isDone());
         assertTrue(one.join().isDone());
     }
 
     @Test
     void as_many_as_are_bearable_wait() {
         for (int i = 0; i < Limits.ARRIVALS; i++) {
-            var unused = cluster.at(0).barrier("b" + i / 4000, 4001);
+            var unused = cluster.at(0).awaitBarrier("b" + i / 4000, 4001);
         }
         assertEquals(
-                Optional.of(Refusal.LIMIT),
-                cluster.settled(cluster.at(1).barrier("c", 2)).refusal());
+                Optional.of(MemoryError.LIMIT),
+                cluster.settled(cluster.at(1).awaitBarrier("c", 2)).refusal());
         cluster.crash(0);
-        var unused = cluster.at(0).barrier("c", 2);
-        assertTrue(cluster.settled(cluster.at(1).barrier("c", 2)).isDone());
+        var unused = cluster.at(0).awaitBarrier("c", 2);
+        assertTrue(cluster.settled(cluster.at(1).awaitBarrier("c", 2)).isDone());
     }
 
     @Test
@@ -198,8 +201,8 @@ class BarriersTest {
         Session session = Session.on(cluster.at(0));
         session.region("unreleased").setLong(0, 1);
 
-        assertThrows(IllegalArgumentException.class, () -> session.barrier("step 1", 1));
-        assertThrows(IllegalArgumentException.class, () -> session.barrier("step", 0));
+        assertThrows(IllegalArgumentException.class, () -> session.awaitBarrier("step 1", 1));
+        assertThrows(IllegalArgumentException.class, () -> session.awaitBarrier("step", 0));
         assertTrue(session.unreleasedBytes() > 0);
     }
 }

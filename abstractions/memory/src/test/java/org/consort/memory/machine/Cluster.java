@@ -19,8 +19,8 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.memory.Memory;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
 import org.consort.testkit.abstraction.OrderedEntry;
 import org.consort.testkit.abstraction.RecordingContext;
 import org.consort.testkit.abstraction.StubGroup;
@@ -145,7 +145,7 @@ final class Cluster {
     final class Node extends RecordingContext {
         final Member member;
         final MemoryModel model;
-        final Abstraction machine;
+        final StateMachine machine;
         boolean lags;
         boolean rejects;
         private int applied;
@@ -215,7 +215,7 @@ final class Cluster {
                     then.accept(new Outcome.Rejected(Outcome.Reason.BLOCKED, "it lags"));
                 } else {
                     catchUp();
-                    then.accept(new Outcome.Acknowledged(new Receipt(1, index), Abstraction.NOTHING));
+                    then.accept(new Outcome.Acknowledged(new Receipt(1, index), StateMachine.NOTHING));
                 }
             });
         }

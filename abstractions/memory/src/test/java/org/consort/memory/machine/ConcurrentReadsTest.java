@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.memory.Memory;
 import org.consort.memory.Region;
-import org.consort.memory.Run;
 import org.consort.memory.Session;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.memory.WrittenRange;
+import org.consort.spi.model.Snapshot;
 import org.junit.jupiter.api.Test;
 
 /** Real threads read while another one writes entries, as the group's thread does. */
@@ -132,7 +132,7 @@ class ConcurrentReadsTest {
     private void write(long one, long two, long number) {
         Cluster.Node node = cluster.nodes.get(0);
         if (number % 5 == 0) {
-            node.entry(RequestCodec.write(0, List.of(new Run(two, 16, bytes(number, 8))), Optional.empty()));
+            node.entry(RequestCodec.write(0, List.of(new WrittenRange(two, 16, bytes(number, 8))), Optional.empty()));
         }
         Optional<Snapshot> held = number % 7 == 0 ? Optional.of(node.machine.snapshot()) : Optional.empty();
         byte[] shorts = new byte[8];
@@ -146,11 +146,11 @@ class ConcurrentReadsTest {
         node.entry(RequestCodec.write(
                 0,
                 List.of(
-                        new Run(one, 3, bytes(number, 4)),
-                        new Run(one, 61, shorts),
-                        new Run(one, 1000, many),
-                        new Run(one, FAR, bytes(number, 8)),
-                        new Run(two, 8, bytes(number, 8))),
+                        new WrittenRange(one, 3, bytes(number, 4)),
+                        new WrittenRange(one, 61, shorts),
+                        new WrittenRange(one, 1000, many),
+                        new WrittenRange(one, FAR, bytes(number, 8)),
+                        new WrittenRange(two, 8, bytes(number, 8))),
                 Optional.empty()));
         held.ifPresent(Snapshot::close);
     }

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Reply;
-import org.consort.memory.Change;
-import org.consort.memory.Passage;
-import org.consort.memory.WatchListener;
+import org.consort.memory.BarrierResult;
+import org.consort.memory.MemoryEvent;
+import org.consort.memory.RegionListener;
 import org.junit.jupiter.api.Test;
 
 /** Compiles and runs the example of docs/abstractions/memory.md. */
@@ -38,7 +38,7 @@ class DocumentedExampleTest {
         double[] alone = new double[CELLS];
         alone[50] = 100;
         for (int step = 1; step <= STEPS; step++) {
-            List<CompletableFuture<Reply<Passage>>> passed = new ArrayList<>();
+            List<CompletableFuture<Reply<BarrierResult>>> passed = new ArrayList<>();
             for (int part = 0; part < PARTS; part++) {
                 passed.add(rods.get(part).step(step, part, PARTS));
             }
@@ -63,9 +63,9 @@ class DocumentedExampleTest {
         return after;
     }
 
-    private record RecordingListener(List<Double> heard) implements WatchListener {
+    private record RecordingListener(List<Double> heard) implements RegionListener {
         @Override
-        public void changed(long index, List<Change> changes) {
+        public void changed(long index, List<MemoryEvent> changes) {
             heard.add(changes.get(0).bytes().getDouble());
         }
 

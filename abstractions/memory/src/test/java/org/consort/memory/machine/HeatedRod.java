@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
 import org.consort.Reply;
-import org.consort.memory.Freshness;
+import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
-import org.consort.memory.Passage;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionWatch;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
+import org.consort.memory.StalenessBound;
 
 /** Heat spreads along a rod. Each member computes a part of it. */
 final class HeatedRod {
@@ -38,30 +38,30 @@ final class HeatedRod {
 
     /** Assigns a part to each member: ordered and atomic. */
     CompletableFuture<Reply<Integer>> enlist() {
-        return rod.getAndAdd(Type.INT, 0, 1);
+        return rod.getAndAdd(NumberType.INT, 0, 1);
     }
 
     CompletableFuture<Reply<Long>> heat(int cell, double degrees) {
-        return rod.setVolatile(Type.DOUBLE, place(0, cell), degrees);
+        return rod.setVolatile(NumberType.DOUBLE, place(0, cell), degrees);
     }
 
     /** Reads the last step and writes the next one, with plain access. At the barrier, the whole part is published as one entry. */
-    CompletableFuture<Reply<Passage>> step(int number, int part, int parts) {
+    CompletableFuture<Reply<BarrierResult>> step(int number, int part, int parts) {
         for (int cell = part * cells / parts; cell < (part + 1) * cells / parts; cell++) {
             double left = rod.getDouble(place(number - 1, Math.max(0, cell - 1)));
             double right = rod.getDouble(place(number - 1, Math.min(cells - 1, cell + 1)));
             rod.setDouble(place(number, cell), (left + right) / 2);
         }
-        return session.barrier("step", parts);
+        return session.awaitBarrier("step", parts);
     }
 
     /** For display: cheap, and at most one second old. */
     CompletableFuture<Reply<Double>> degrees(int step, int cell) {
-        return rod.get(Type.DOUBLE, place(step, cell), Freshness.within(Duration.ofSeconds(1)));
+        return rod.get(NumberType.DOUBLE, place(step, cell), StalenessBound.within(Duration.ofSeconds(1)));
     }
 
-    Registration watch(int step, int cell, WatchListener listener) {
-        return memory.watch(Watch.of(ROD, place(step, cell), Double.BYTES), listener);
+    Registration watch(int step, int cell, RegionListener listener) {
+        return memory.watch(RegionWatch.of(ROD, place(step, cell), Double.BYTES), listener);
     }
 
     private long place(int step, int cell) {

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.consort.memory.Atomic;
-import org.consort.memory.Run;
-import org.consort.memory.Type;
+import org.consort.memory.AtomicOperation;
+import org.consort.memory.NumberType;
+import org.consort.memory.WrittenRange;
 import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 
@@ -25,14 +25,18 @@ class HostileEntriesTest {
 
     @Test
     void one_wrong_byte_of_an_entry_refuses_all_of_it() {
-        Run good = new Run(id, 8, new byte[] {1, 2, 3});
+        WrittenRange good = new WrittenRange(id, 8, new byte[] {1, 2, 3});
         byte[] before = bytes();
-        refused("memory.refused", RequestCodec.write(1, List.of(good, new Run(id, SIZE - 1, new byte[2])), none()));
-        refused("memory.refused", RequestCodec.write(1, List.of(good, new Run(id, -1, new byte[2])), none()));
-        refused("memory.refused", RequestCodec.write(1, List.of(good, new Run(id + 1, 8, new byte[2])), none()));
-        refused("memory.refused", RequestCodec.write(1, List.of(good), atomic(4, Type.LONG)));
-        refused("memory.refused", RequestCodec.write(1, List.of(good), atomic(Long.MAX_VALUE - 7, Type.LONG)));
-        refused("memory.malformed", RequestCodec.write(1, List.of(good, new Run(id, 0, new byte[0])), none()));
+        refused(
+                "memory.refused",
+                RequestCodec.write(1, List.of(good, new WrittenRange(id, SIZE - 1, new byte[2])), none()));
+        refused("memory.refused", RequestCodec.write(1, List.of(good, new WrittenRange(id, -1, new byte[2])), none()));
+        refused(
+                "memory.refused",
+                RequestCodec.write(1, List.of(good, new WrittenRange(id + 1, 8, new byte[2])), none()));
+        refused("memory.refused", RequestCodec.write(1, List.of(good), atomic(4, NumberType.LONG)));
+        refused("memory.refused", RequestCodec.write(1, List.of(good), atomic(Long.MAX_VALUE - 7, NumberType.LONG)));
+        refused("memory.malformed", RequestCodec.write(1, List.of(good, new WrittenRange(id, 0, new byte[0])), none()));
         refused("memory.malformed", ByteBuffer.allocate(Limits.ENTRY_BYTES + 1).put(0, (byte) 1));
         refused("memory.malformed", ByteBuffer.allocate(0));
         assertArrayEquals(before, bytes());
@@ -42,8 +46,8 @@ class HostileEntriesTest {
     void entries_cut_short_or_bent_change_nothing_or_what_they_say() {
         ByteBuffer good = RequestCodec.write(
                 1,
-                List.of(new Run(id, 8, new byte[] {1, 2, 3}), new Run(id, 70_000, new byte[9])),
-                atomic(16, Type.INT));
+                List.of(new WrittenRange(id, 8, new byte[] {1, 2, 3}), new WrittenRange(id, 70_000, new byte[9])),
+                atomic(16, NumberType.INT));
         byte[] entry = Arrays.copyOf(good.array(), good.limit());
         byte[] before = bytes();
         for (int length = 0; length < entry.length; length++) {
@@ -69,11 +73,11 @@ class HostileEntriesTest {
         assertEquals(String.valueOf(before + 1), cluster.at(0).statistics().get(counter));
     }
 
-    private Optional<Atomic> atomic(long offset, Type<?> type) {
-        return Optional.of(new Atomic(Atomic.Kind.ADD, id, offset, type, 0, 5));
+    private Optional<AtomicOperation> atomic(long offset, NumberType<?> type) {
+        return Optional.of(new AtomicOperation(AtomicOperation.Kind.ADD, id, offset, type, 0, 5));
     }
 
-    private static Optional<Atomic> none() {
+    private static Optional<AtomicOperation> none() {
         return Optional.empty();
     }
 

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.consort.memory.Atomic;
-import org.consort.memory.Change;
+import org.consort.memory.AtomicOperation;
 import org.consort.memory.Memory;
-import org.consort.memory.Run;
-import org.consort.memory.Type;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.memory.MemoryEvent;
+import org.consort.memory.NumberType;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionWatch;
+import org.consort.memory.WrittenRange;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
 
@@ -22,16 +22,16 @@ class MemoryContractTest extends AbstractionContract {
     private static final long LIMIT = 1 << 20;
 
     @Override
-    protected AbstractionFactory factory() {
+    protected ModelFactory factory() {
         return new MemoryFactory();
     }
 
     @Override
     protected boolean register(Object api, Consumer<String> heard) {
         for (String region : List.of("r1", "r2")) {
-            ((Memory) api).watch(Watch.of(region, 0, 100), new WatchListener() {
+            ((Memory) api).watch(RegionWatch.of(region, 0, 100), new RegionListener() {
                 @Override
-                public void changed(long index, List<Change> changes) {
+                public void changed(long index, List<MemoryEvent> changes) {
                     heard.accept(index + " " + changes);
                 }
 
@@ -49,7 +49,7 @@ class MemoryContractTest extends AbstractionContract {
 
     @Override
     protected Optional<CompletableFuture<?>> ask(Object api) {
-        return Optional.of(((Memory) api).barrier("nobody-comes", 100));
+        return Optional.of(((Memory) api).awaitBarrier("nobody-comes", 100));
     }
 
     @Override
@@ -76,18 +76,18 @@ class MemoryContractTest extends AbstractionContract {
         };
     }
 
-    private static Atomic atomic(long id, SeededRandom random) {
-        Atomic.Kind kind = random.pick(List.of(Atomic.Kind.values()));
-        Type<?> type = random.chance(0.5) ? Type.INT : Type.LONG;
-        return new Atomic(kind, id, 8L * random.below(2_000), type, 0, random.any());
+    private static AtomicOperation atomic(long id, SeededRandom random) {
+        AtomicOperation.Kind kind = random.pick(List.of(AtomicOperation.Kind.values()));
+        NumberType<?> type = random.chance(0.5) ? NumberType.INT : NumberType.LONG;
+        return new AtomicOperation(kind, id, 8L * random.below(2_000), type, 0, random.any());
     }
 
-    private static List<Run> runs(long id, SeededRandom random) {
-        List<Run> runs = new ArrayList<>();
+    private static List<WrittenRange> runs(long id, SeededRandom random) {
+        List<WrittenRange> runs = new ArrayList<>();
         for (int left = random.below(3); left >= 0; left--) {
             byte[] bytes = new byte[(int) random.between(1, 30)];
             java.util.Arrays.fill(bytes, (byte) random.any());
-            runs.add(new Run(id, random.chance(0.6) ? random.below(100) : random.below(150_000), bytes));
+            runs.add(new WrittenRange(id, random.chance(0.6) ? random.below(100) : random.below(150_000), bytes));
         }
         return runs;
     }

@@ -13,10 +13,10 @@ import org.consort.Outcome;
 import org.consort.Reply;
 import org.consort.ReplyException;
 import org.consort.memory.AbsentMemory;
-import org.consort.memory.Refusal;
+import org.consort.memory.MemoryError;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +60,7 @@ class ReleasesTest {
         assertEquals(1, here.getLong(0));
         here.setByte(1, (byte) 1);
         assertEquals(257, here.getLong(0));
-        CompletableFuture<Reply<Long>> foreign = there.setRelease(Type.LONG, 0, 0x50000L);
+        CompletableFuture<Reply<Long>> foreign = there.setRelease(NumberType.LONG, 0, 0x50000L);
         assertTrue(cluster.settled(one).isDone() && foreign.join().isDone());
         assertEquals(0x50100, here.getLong(0));
         assertEquals(0x50000, there.getLong(0));
@@ -75,7 +75,7 @@ class ReleasesTest {
         here.setLong(0, 1);
         CompletableFuture<Reply<Long>> own = session.release();
         cluster.settle();
-        CompletableFuture<Reply<Long>> foreign = there.setRelease(Type.LONG, 0, 2L);
+        CompletableFuture<Reply<Long>> foreign = there.setRelease(NumberType.LONG, 0, 2L);
         cluster.settled(foreign);
         assertEquals(1, here.getLong(0));
         node.step();
@@ -129,7 +129,7 @@ class ReleasesTest {
         here.setLong(0, 1);
         cluster.settled(cluster.at(1).drop("s")).orThrow();
         assertEquals(
-                Optional.of(Refusal.NO_SUCH_REGION),
+                Optional.of(MemoryError.NO_SUCH_REGION),
                 cluster.settled(session.release()).refusal());
         assertEquals(0, there.getLong(0));
         assertEquals(1, here.getLong(0));
@@ -140,22 +140,24 @@ class ReleasesTest {
 
     @Test
     void an_acquire_waits_for_the_sessions_own_release() {
-        CompletableFuture<Reply<Long>> release = here.setRelease(Type.LONG, 0, 1L);
-        CompletableFuture<Reply<Long>> acquire = here.getAcquire(Type.LONG, 8);
+        CompletableFuture<Reply<Long>> release = here.setRelease(NumberType.LONG, 0, 1L);
+        CompletableFuture<Reply<Long>> acquire = here.getAcquire(NumberType.LONG, 8);
         assertFalse(acquire.isDone());
-        cluster.settled(there.setRelease(Type.LONG, 8, 5L));
+        cluster.settled(there.setRelease(NumberType.LONG, 8, 5L));
         assertTrue(release.isDone() && acquire.isDone());
-        assertTrue(here.getAcquire(Type.LONG, 8).isDone());
+        assertTrue(here.getAcquire(NumberType.LONG, 8).isDone());
     }
 
     @Test
     void reads_in_all_modes_see_what_the_session_has_written() {
         here.setShort(2, (short) 7);
-        assertEquals(7 << 16, cluster.settled(here.getVolatile(Type.INT, 0)).orThrow());
-        assertEquals(7 << 16, cluster.settled(here.getAcquire(Type.INT, 0)).orThrow());
+        assertEquals(
+                7 << 16, cluster.settled(here.getVolatile(NumberType.INT, 0)).orThrow());
+        assertEquals(
+                7 << 16, cluster.settled(here.getAcquire(NumberType.INT, 0)).orThrow());
         cluster.nodes.get(0).rejects = true;
         CompletableFuture<Reply<Long>> rejected = session.release();
-        CompletableFuture<Reply<Integer>> read = here.getAcquire(Type.INT, 0);
+        CompletableFuture<Reply<Integer>> read = here.getAcquire(NumberType.INT, 0);
         assertFalse(cluster.settled(rejected).isDone());
         assertEquals(7 << 16, read.join().orThrow());
     }
@@ -170,7 +172,7 @@ class ReleasesTest {
                 region.setByte(i, (byte) 1);
             }
         });
-        assertEquals(Optional.of(Refusal.LIMIT), full.refusal());
+        assertEquals(Optional.of(MemoryError.LIMIT), full.refusal());
         assertTrue(cluster.settled(scattered.release()).isDone());
         assertEquals(1, there.getByte(100_000));
         assertEquals(0, there.getByte(100_001));
@@ -187,9 +189,10 @@ class ReleasesTest {
         assertThrows(ReplyException.class, () -> held.region("r").getLong(0));
         assertInstanceOf(
                 Reply.Rejected.class,
-                held.region("r").setRelease(Type.LONG, 0, 1L).join());
+                held.region("r").setRelease(NumberType.LONG, 0, 1L).join());
         assertInstanceOf(
-                Reply.Rejected.class, held.region("r").getVolatile(Type.LONG, 0).join());
+                Reply.Rejected.class,
+                held.region("r").getVolatile(NumberType.LONG, 0).join());
     }
 
     @Test
@@ -197,7 +200,7 @@ class ReleasesTest {
         TestProxy proxy = new TestProxy(cluster.at(0));
         Session held = Session.on(proxy);
         Region region = held.region("r");
-        cluster.settled(region.setRelease(Type.LONG, 8, 3L)).orThrow();
+        cluster.settled(region.setRelease(NumberType.LONG, 8, 3L)).orThrow();
         region.setLong(0, 1);
         Cluster.Node old = cluster.nodes.get(0);
         old.machine.stop();

@@ -10,10 +10,10 @@ import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import org.consort.Reply;
 import org.consort.ReplyException;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 import org.junit.jupiter.api.Test;
 
 class SnapshotsTest {
@@ -27,7 +27,7 @@ class SnapshotsTest {
     private void fill() {
         cluster.settled(cluster.at(0).create("r", (long) CHUNKS * CHUNK)).orThrow();
         for (int i = 0; i < CHUNKS; i++) {
-            cluster.settled(region.setRelease(Type.LONG, (long) i * CHUNK, i + 1L))
+            cluster.settled(region.setRelease(NumberType.LONG, (long) i * CHUNK, i + 1L))
                     .orThrow();
         }
     }
@@ -41,7 +41,7 @@ class SnapshotsTest {
         Snapshot snapshot = node.machine.snapshot();
         assertTrue(allocated() - memory < CHUNK, "a snapshot of " + CHUNKS + " chunks takes " + (allocated() - memory));
         for (int i = 0; i < 100; i++) {
-            cluster.settled(region.setRelease(Type.LONG, 8L * i, 7L)).orThrow();
+            cluster.settled(region.setRelease(NumberType.LONG, 8L * i, 7L)).orThrow();
         }
         assertArrayEquals(before, node.save(snapshot));
         assertEquals(7, region.getLong(0));
@@ -93,13 +93,14 @@ class SnapshotsTest {
         Reply<?> reply =
                 assertThrows(ReplyException.class, () -> region.getLong(0)).reply();
         assertEquals(Reply.Rejected.class, reply.getClass());
-        assertEquals(reply.getClass(), region.getAcquire(Type.LONG, 0).join().getClass());
+        assertEquals(
+                reply.getClass(), region.getAcquire(NumberType.LONG, 0).join().getClass());
     }
 
     @Test
     void what_was_never_written_takes_no_memory() {
         cluster.settled(cluster.at(0).create("r", Cluster.LIMIT_BYTES)).orThrow();
-        cluster.settled(region.setRelease(Type.BYTE, 70_000, (byte) 1)).orThrow();
+        cluster.settled(region.setRelease(NumberType.BYTE, 70_000, (byte) 1)).orThrow();
         assertEquals(CHUNK, cluster.at(1).regions().get("r").takenBytes());
         assertTrue(cluster.nodes.get(0).save().length < CHUNK + 200);
         assertEquals(0, region.getLong(Cluster.LIMIT_BYTES - 8));

@@ -6,13 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.Reply;
-import org.consort.memory.Area;
+import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
-import org.consort.memory.Passage;
-import org.consort.memory.Publication;
 import org.consort.memory.RegionInfo;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionView;
+import org.consort.memory.RegionWatch;
+import org.consort.memory.ReleasedWrites;
 
 /** The object that users hold while versions of the model are replaced, like the host's proxy. */
 final class TestProxy implements Memory {
@@ -43,17 +43,17 @@ final class TestProxy implements Memory {
     }
 
     @Override
-    public CompletableFuture<Reply<Passage>> barrier(String name, int parties) {
-        return to.barrier(name, parties);
+    public CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties) {
+        return to.awaitBarrier(name, parties);
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> withdraw(String barrier) {
-        return to.withdraw(barrier);
+    public CompletableFuture<Reply<Long>> leaveBarrier(String barrier) {
+        return to.leaveBarrier(barrier);
     }
 
     @Override
-    public Registration watch(Watch watch, WatchListener listener) {
+    public Registration watch(RegionWatch watch, RegionListener listener) {
         return to.watch(watch, listener);
     }
 
@@ -73,12 +73,12 @@ final class TestProxy implements Memory {
     }
 
     @Override
-    public Optional<Area> area(String region) {
+    public Optional<RegionView> area(String region) {
         return to.area(region);
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> publish(Publication publication) {
+    public CompletableFuture<Reply<Long>> publish(ReleasedWrites publication) {
         return to.publish(publication);
     }
 }

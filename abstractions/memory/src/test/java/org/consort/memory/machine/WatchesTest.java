@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.consort.Registration;
-import org.consort.memory.Change;
+import org.consort.memory.MemoryEvent;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionWatch;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,11 +28,11 @@ class WatchesTest {
     private final Region region = session.region("r");
     private final List<String> heard = new ArrayList<>();
 
-    private final class RecordingListener implements WatchListener {
+    private final class RecordingListener implements RegionListener {
         @Override
-        public void changed(long index, List<Change> changes) {
+        public void changed(long index, List<MemoryEvent> changes) {
             StringBuilder text = new StringBuilder();
-            for (Change change : changes) {
+            for (MemoryEvent change : changes) {
                 text.append(change.offset()).append("=");
                 for (int i = 0; i < change.bytes().remaining(); i++) {
                     text.append(change.bytes().get(i));
@@ -60,13 +60,13 @@ class WatchesTest {
 
     @Test
     void a_listener_hears_of_each_entry_once_in_order_and_of_its_range_alone() {
-        Registration watch = cluster.at(1).watch(Watch.of("r", 10, 4), new RecordingListener());
+        Registration watch = cluster.at(1).watch(RegionWatch.of("r", 10, 4), new RecordingListener());
         region.set(8, new byte[] {1, 2, 3});
         region.setByte(13, (byte) 9);
         region.setByte(14, (byte) 9);
         var release = session.release();
-        var add = region.getAndAdd(Type.BYTE, 12, (byte) 5);
-        var fails = region.compareAndSet(Type.BYTE, 12, (byte) 6, (byte) 7);
+        var add = region.getAndAdd(NumberType.BYTE, 12, (byte) 5);
+        var fails = region.compareAndSet(NumberType.BYTE, 12, (byte) 6, (byte) 7);
         var outside = region.setRelease(14, new byte[5]);
         cluster.settle();
         assertTrue(
@@ -80,14 +80,14 @@ class WatchesTest {
 
     @Test
     void a_watch_that_is_closed_before_its_first_callback_ends() {
-        cluster.at(1).watch(Watch.of("r"), new RecordingListener()).close();
+        cluster.at(1).watch(RegionWatch.of("r"), new RecordingListener()).close();
         assertTimeoutPreemptively(Duration.ofSeconds(20), cluster::settle);
     }
 
     @Test
     void a_watch_reports_that_the_state_of_another_line_took_over_whatever_its_index() {
         Cluster.Node node = cluster.nodes.get(1);
-        cluster.at(1).watch(Watch.of("r"), new RecordingListener());
+        cluster.at(1).watch(RegionWatch.of("r"), new RecordingListener());
         cluster.settled(region.setRelease(1, new byte[] {1}));
         byte[] state = node.save();
         cluster.changeLine();
@@ -99,10 +99,10 @@ class WatchesTest {
     }
 
     /** Notes the bytes that were reported, and those that should have been. */
-    private record Noted(Watch watch, BitSet heard, BitSet expected) implements WatchListener {
+    private record Noted(RegionWatch watch, BitSet heard, BitSet expected) implements RegionListener {
         @Override
-        public void changed(long index, List<Change> changes) {
-            for (Change change : changes) {
+        public void changed(long index, List<MemoryEvent> changes) {
+            for (MemoryEvent change : changes) {
                 int from = (int) change.offset();
                 heard.set(from, from + change.bytes().remaining());
             }
@@ -125,7 +125,7 @@ class WatchesTest {
         List<Noted> open = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             long length = i % 50 == 1 ? Long.MAX_VALUE : 1 + random.nextInt(bytes / 10);
-            Noted noted = new Noted(Watch.of("r", random.nextInt(bytes), length), new BitSet(), new BitSet());
+            Noted noted = new Noted(RegionWatch.of("r", random.nextInt(bytes), length), new BitSet(), new BitSet());
             Registration registration = cluster.at(1).watch(noted.watch(), noted);
             if (i % 3 == 0) {
                 registration.close();
@@ -144,11 +144,11 @@ class WatchesTest {
 
     @Test
     void the_cost_of_a_write_does_not_depend_on_watches_that_it_does_not_touch() {
-        cluster.at(1).watch(Watch.of("r", 50_000, 1), new RecordingListener());
+        cluster.at(1).watch(RegionWatch.of("r", 50_000, 1), new RecordingListener());
         long withOne = fastestWriteNanos(50_000);
         IntStream.range(0, 100_000)
                 .filter(at -> at != 50_000)
-                .forEach(at -> cluster.at(1).watch(Watch.of("r", at, 1), new RecordingListener()));
+                .forEach(at -> cluster.at(1).watch(RegionWatch.of("r", at, 1), new RecordingListener()));
 
         long withMany = fastestWriteNanos(50_000);
 
@@ -169,7 +169,7 @@ class WatchesTest {
 
     @Test
     void a_drop_is_told_and_the_watch_goes_on_with_the_next_region_of_the_name() {
-        cluster.at(0).watch(Watch.of("r"), new RecordingListener());
+        cluster.at(0).watch(RegionWatch.of("r"), new RecordingListener());
         cluster.settled(cluster.at(1).drop("r")).orThrow();
         cluster.settled(cluster.at(1).create("r", 8)).orThrow();
         cluster.settled(region.setRelease(0, new byte[] {1})).orThrow();
@@ -180,7 +180,7 @@ class WatchesTest {
     void a_slow_listener_is_told_that_it_missed_something_and_goes_on() {
         Cluster.Node node = cluster.nodes.get(1);
         node.lags = true;
-        cluster.at(1).watch(Watch.of("r"), new RecordingListener());
+        cluster.at(1).watch(RegionWatch.of("r"), new RecordingListener());
         for (int i = 0; i < 7; i++) {
             cluster.settled(region.setRelease(0, new byte[1 << 20])).orThrow();
         }
@@ -197,9 +197,9 @@ class WatchesTest {
 
     @Test
     void a_listener_that_throws_hears_the_next() {
-        cluster.at(0).watch(Watch.of("r"), new WatchListener() {
+        cluster.at(0).watch(RegionWatch.of("r"), new RegionListener() {
             @Override
-            public void changed(long index, List<Change> changes) {
+            public void changed(long index, List<MemoryEvent> changes) {
                 heard.add("one");
                 throw new IllegalStateException("a fault of the listener");
             }
@@ -222,7 +222,7 @@ class WatchesTest {
 
     @Test
     void what_was_missed_between_two_incarnations_is_told_and_nothing_if_there_was_nothing() {
-        Watch watch = Watch.of("r");
+        RegionWatch watch = RegionWatch.of("r");
         Registration first = cluster.at(1).watch(watch, new RecordingListener());
         cluster.settled(region.setRelease(0, new byte[] {1})).orThrow();
         cluster.settled(region.setRelease(1, new byte[] {2})).orThrow();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.service.ServiceInfo.Role;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.StateMachineContext;
 
 /**
  * Keeps the log up to date about what this member has of one service: an object, only the state, or neither. It submits one entry at a time, and
@@ -206,7 +206,7 @@ final class CarrierRegistration {
             return;
         }
         capturing = true;
-        Context context = machine.context();
+        StateMachineContext context = machine.context();
         object.executor()
                 .post(
                         () -> {

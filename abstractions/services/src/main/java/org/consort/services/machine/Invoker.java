@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import org.consort.service.Invocation;
 import org.consort.service.ServiceInterface;
 import org.consort.service.ServiceMethod;
-import org.consort.spi.replication.Call;
+import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ final class Invoker {
      * @throws IllegalArgumentException if an argument can't be encoded
      */
     static byte[] request(Invocation invocation, ValueEncoding encoding, List<String> callers) throws IOException {
-        BoundedOutput bytes = new BoundedOutput(Call.REQUEST_BYTES);
+        BoundedOutput bytes = new BoundedOutput(ServiceCall.REQUEST_BYTES);
         String signature = invocation.method().signature();
         new DataOutputStream(bytes)
                 .writeUTF(callers.isEmpty() ? signature : signature + SEPARATOR + String.join(SEPARATOR, callers));

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.service.Incremental;
 import org.consort.service.Replicated;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.replication.Attempt;
-import org.consort.spi.replication.Call;
-import org.consort.spi.replication.Change;
+import org.consort.spi.model.StateMachineContext;
+import org.consort.spi.replication.ServiceCall;
+import org.consort.spi.replication.SpeculativeResult;
+import org.consort.spi.replication.StateChange;
 
 /**
  * Applies the operations of a {@link ServiceState} to an object, one after the other on worker threads, and reports the results to the
@@ -33,13 +33,13 @@ final class ObjectExecutor {
     }
 
     private final RegisteredObject registered;
-    private final Context context;
+    private final StateMachineContext context;
     private final ReplicatedService service;
     private Optional<Load> skippable = Optional.empty();
     private byte[] lastWhole = new byte[0];
     private volatile boolean over;
 
-    ObjectExecutor(RegisteredObject registered, Context context, ReplicatedService service) {
+    ObjectExecutor(RegisteredObject registered, StateMachineContext context, ReplicatedService service) {
         this.registered = registered;
         this.context = context;
         this.service = service;
@@ -76,7 +76,7 @@ final class ObjectExecutor {
         }
     }
 
-    private void execute(Call call) {
+    private void execute(ServiceCall call) {
         post(() -> {
             ByteBuffer result = registered.invoker().invoke(call.request());
             tell(() -> service.executed(call, result));
@@ -93,11 +93,11 @@ final class ObjectExecutor {
         });
     }
 
-    void attempt(List<Call> calls) {
+    void attempt(List<ServiceCall> calls) {
         post(() -> {
             List<ByteBuffer> results = new ArrayList<>();
             int bytes = 0;
-            for (Call call : calls) {
+            for (ServiceCall call : calls) {
                 ByteBuffer result = registered.invoker().invoke(call.request());
                 results.add(result);
                 bytes += result.remaining();
@@ -105,24 +105,24 @@ final class ObjectExecutor {
                     break;
                 }
             }
-            Attempt attempt = new Attempt(calls.subList(0, results.size()), results, change());
+            SpeculativeResult attempt = new SpeculativeResult(calls.subList(0, results.size()), results, change());
             tell(() -> service.attempted(this, attempt));
         });
     }
 
-    private Change change() throws IOException {
-        BoundedOutput out = new BoundedOutput(Change.BYTES);
+    private StateChange change() throws IOException {
+        BoundedOutput out = new BoundedOutput(StateChange.BYTES);
         if (registered.object() instanceof Incremental incremental) {
             incremental.takeChanges(out);
-            return new Change(false, ByteBuffer.wrap(out.toByteArray()));
+            return new StateChange(false, ByteBuffer.wrap(out.toByteArray()));
         } else if (registered.object() instanceof Replicated replicated) {
             replicated.save(out);
             byte[] whole = out.toByteArray();
             boolean same = Arrays.equals(whole, lastWhole);
             lastWhole = whole;
-            return same ? Change.NONE : new Change(true, ByteBuffer.wrap(whole));
+            return same ? StateChange.NONE : new StateChange(true, ByteBuffer.wrap(whole));
         }
-        return Change.NONE;
+        return StateChange.NONE;
     }
 
     /** Takes a checkpoint after all operations that were submitted before. */

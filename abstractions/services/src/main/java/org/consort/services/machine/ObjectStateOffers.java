@@ -6,7 +6,7 @@ import java.util.Map;
 import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.StateMachineContext;
 
 /** The states that this member sends to others, chunk by chunk: each one is submitted when the last is ordered. Group's thread. */
 final class ObjectStateOffers {
@@ -14,7 +14,7 @@ final class ObjectStateOffers {
     /** A member fetches one state of a service at a time. */
     private record Fetch(MemberId to, String service) {}
 
-    private final Context context;
+    private final StateMachineContext context;
     private final Runnable later;
     private final Map<Fetch, ObjectStateOffer> all = new LinkedHashMap<>();
 
@@ -23,7 +23,7 @@ final class ObjectStateOffers {
      *
      * @param later schedules a call of {@link #goOn}
      */
-    ObjectStateOffers(Context context, Runnable later) {
+    ObjectStateOffers(StateMachineContext context, Runnable later) {
         this.context = context;
         this.later = later;
     }

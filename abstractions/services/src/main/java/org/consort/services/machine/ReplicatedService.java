@@ -9,12 +9,12 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
-import org.consort.spi.replication.Attempt;
-import org.consort.spi.replication.Call;
-import org.consort.spi.replication.Change;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
-import org.consort.spi.replication.Site;
+import org.consort.spi.replication.ReplicationContext;
+import org.consort.spi.replication.ServiceCall;
+import org.consort.spi.replication.SpeculativeResult;
+import org.consort.spi.replication.StateChange;
 
 /**
  * One service at one member. Its carriers and the state of its replication algorithm are replicated; its {@link ServiceState} is local to this
@@ -24,7 +24,7 @@ import org.consort.spi.replication.Site;
  * <em>fetching</em> while it gets the state from another carrier. A member that asks to carry the service and has the state up to that entry of the
  * log is live at once. If no carrier is left to get the state from, the next member founds the service anew.
  */
-final class ReplicatedService implements Site {
+final class ReplicatedService implements ReplicationContext {
 
     private final ServicesStateMachine machine;
     private final Carriers carriers = new Carriers();
@@ -91,7 +91,7 @@ final class ReplicatedService implements Site {
     // Log events
 
     /** Orders a call. Returns empty if it is accepted. */
-    Optional<EntryCodec.Refusal> call(Call call, String encoding) {
+    Optional<EntryCodec.Refusal> call(ServiceCall call, String encoding) {
         if (!encoding.equals(descriptor.encoding())) {
             return Optional.of(new EntryCodec.Refusal(
                     Outcome.Reason.REFUSED,
@@ -269,12 +269,12 @@ final class ReplicatedService implements Site {
         machine.watch(object);
     }
 
-    void executed(Call call, ByteBuffer result) {
+    void executed(ServiceCall call, ByteBuffer result) {
         serviceState.executed(call.index());
         replication.executed(call, result);
     }
 
-    void attempted(ObjectExecutor by, Attempt attempt) {
+    void attempted(ObjectExecutor by, SpeculativeResult attempt) {
         if (attempting.filter(executor -> executor == by).isPresent()) {
             replication.attempted(attempt);
         }
@@ -319,12 +319,12 @@ final class ReplicatedService implements Site {
     }
 
     @Override
-    public void execute(Call call) {
+    public void execute(ServiceCall call) {
         append(ServiceOperation.of(call), false);
     }
 
     @Override
-    public void apply(Change change, long index, boolean own) {
+    public void apply(StateChange change, long index, boolean own) {
         boolean done = own && attempting.isPresent() && attempting.equals(serviceState.executor());
         if (own) {
             attempting = Optional.empty();
@@ -340,7 +340,7 @@ final class ReplicatedService implements Site {
     }
 
     @Override
-    public void attempt(List<Call> batch) {
+    public void attempt(List<ServiceCall> batch) {
         attempting = serviceState.executor();
         attempting.ifPresent(executor -> executor.attempt(batch));
     }

@@ -10,9 +10,9 @@ import java.util.List;
 import org.consort.Outcome;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
-import org.consort.service.ServiceFailure;
+import org.consort.service.ServiceInvocationException;
 import org.consort.service.ServiceMethod;
-import org.consort.spi.replication.Call;
+import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,7 @@ final class ResultCodec {
     }
 
     private static ByteBuffer bytes(int kind, Text text) throws IOException {
-        BoundedOutput bytes = new BoundedOutput(Call.RESULT_BYTES);
+        BoundedOutput bytes = new BoundedOutput(ServiceCall.RESULT_BYTES);
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeByte(kind);
         text.writeTo(out);
@@ -82,7 +82,7 @@ final class ResultCodec {
     /**
      * Decodes a result for the caller.
      *
-     * @throws Throwable the exception that the service threw, if the method declares it, or else {@link ServiceFailure}
+     * @throws Throwable the exception that the service threw, if the method declares it, or else {@link ServiceInvocationException}
      */
     static @Nullable Object read(ByteBuffer result, ServiceMethod method, ValueEncoding encoding) throws Throwable {
         byte[] bytes = ServiceOperation.copy(result);
@@ -112,11 +112,11 @@ final class ResultCodec {
                         constructor.trySetAccessible();
                         return (Throwable) constructor.newInstance(message);
                     } catch (ReflectiveOperationException e) {
-                        return new ServiceFailure(names.get(0), message);
+                        return new ServiceInvocationException(names.get(0), message);
                     }
                 }
             }
         }
-        return new ServiceFailure(names.isEmpty() ? "unknown" : names.get(0), message);
+        return new ServiceInvocationException(names.isEmpty() ? "unknown" : names.get(0), message);
     }
 }

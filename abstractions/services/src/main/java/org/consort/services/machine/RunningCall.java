@@ -46,7 +46,7 @@ final class RunningCall {
             Dependency next = all.next();
             if (next.call().result().isDone()) {
                 all.remove();
-            } else if (now - next.sinceSeconds() > Services.PATIENCE.toSeconds()) {
+            } else if (now - next.sinceSeconds() > Services.DEFAULT_TIMEOUT.toSeconds()) {
                 all.remove();
                 expired.accept(next.call());
             }

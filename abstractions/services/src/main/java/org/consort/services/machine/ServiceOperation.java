@@ -5,8 +5,8 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.consort.MemberId;
-import org.consort.spi.replication.Call;
-import org.consort.spi.replication.Change;
+import org.consort.spi.replication.ServiceCall;
+import org.consort.spi.replication.StateChange;
 
 /**
  * An operation that the log requires the objects of a service to apply: a call or a change of the state.
@@ -21,16 +21,16 @@ record ServiceOperation(long index, boolean call, boolean whole, MemberId origin
     private static final MemberId NOBODY = new MemberId("nobody", 0);
     private static final int OVERHEAD_BYTES = 64;
 
-    static ServiceOperation of(Call call) {
+    static ServiceOperation of(ServiceCall call) {
         return new ServiceOperation(call.index(), true, false, call.origin(), copy(call.request()));
     }
 
-    static ServiceOperation of(Change change, long index) {
+    static ServiceOperation of(StateChange change, long index) {
         return new ServiceOperation(index, false, change.whole(), NOBODY, copy(change.bytes()));
     }
 
-    Call asCall() {
-        return new Call(index, origin, ByteBuffer.wrap(bytes));
+    ServiceCall asCall() {
+        return new ServiceCall(index, origin, ByteBuffer.wrap(bytes));
     }
 
     int size() {
@@ -50,7 +50,7 @@ record ServiceOperation(long index, boolean call, boolean whole, MemberId origin
         long index = in.readLong();
         int flags = in.readUnsignedByte();
         MemberId origin = new MemberId(in.readUTF(), in.readLong());
-        byte[] bytes = SavedServices.bytes(in, Math.max(Change.BYTES, Call.REQUEST_BYTES));
+        byte[] bytes = SavedServices.bytes(in, Math.max(StateChange.BYTES, ServiceCall.REQUEST_BYTES));
         return new ServiceOperation(index, (flags & 1) != 0, (flags & 2) != 0, origin, bytes);
     }
 

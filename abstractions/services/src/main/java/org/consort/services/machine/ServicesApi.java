@@ -59,7 +59,7 @@ final class ServicesApi implements Services {
     }
 
     @Override
-    public CompletableFuture<ServiceInfo> live(String name) {
+    public CompletableFuture<ServiceInfo> ready(String name) {
         CompletableFuture<ServiceInfo> live = registry.live(name, group);
         if (!live.isDone()) {
             Registration listening = group.listen(new GroupListener() {
@@ -103,7 +103,7 @@ final class ServicesApi implements Services {
 
     private NotExecutedException notYet() {
         return new NotExecutedException(
-                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.why());
+                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail());
     }
 
     @Override

@@ -8,8 +8,8 @@ import org.consort.Group;
 import org.consort.service.Services;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -18,8 +18,8 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Makes the services model. The host finds the factory as an OSGi service or on the class path. */
-@Component(service = AbstractionFactory.class, property = "consort.abstraction=" + ServicesFactory.NAME)
-public final class ServicesFactory implements AbstractionFactory {
+@Component(service = ModelFactory.class, property = "consort.abstraction=" + ServicesFactory.NAME)
+public final class ServicesFactory implements ModelFactory {
 
     private static final String WIRE = "1.0";
 

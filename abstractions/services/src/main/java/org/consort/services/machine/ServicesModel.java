@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.service.AbsentServices;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.ReplicationAlgorithm;
 
 /** The services of one group: one API object for users, one state machine for each incarnation of the member, and a registry that they share. */
@@ -27,7 +27,7 @@ final class ServicesModel implements Model {
     }
 
     @Override
-    public Abstraction machine(Context context) {
+    public StateMachine machine(StateMachineContext context) {
         return new ServicesStateMachine(context, registry);
     }
 

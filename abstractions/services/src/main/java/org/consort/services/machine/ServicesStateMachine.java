@@ -25,12 +25,12 @@ import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceException;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
-import org.consort.spi.replication.Call;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.ReplicationAlgorithm;
+import org.consort.spi.replication.ServiceCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Some things may never happen: a submission may not be ordered, and a donor may not send its state. While anything is pending, the machine checks
  * twice a second and tries again.
  */
-final class ServicesStateMachine implements Abstraction {
+final class ServicesStateMachine implements StateMachine {
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long SAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -52,7 +52,7 @@ final class ServicesStateMachine implements Abstraction {
     /** A message of a service's algorithm that was not ordered. */
     private record Unsaid(ReplicatedService service, long generation, ByteBuffer message) {}
 
-    private final Context context;
+    private final StateMachineContext context;
     private final LocalRegistry registry;
     private final MemberId self;
     private final AtomicReference<Optional<SavedServices>> restored = new AtomicReference<>(Optional.empty());
@@ -70,7 +70,7 @@ final class ServicesStateMachine implements Abstraction {
     private boolean serves;
     private boolean armed;
 
-    ServicesStateMachine(Context context, LocalRegistry registry) {
+    ServicesStateMachine(StateMachineContext context, LocalRegistry registry) {
         this.context = context;
         this.registry = registry;
         this.self = context.group().self();
@@ -78,7 +78,7 @@ final class ServicesStateMachine implements Abstraction {
     }
 
     /** Any thread. */
-    Context context() {
+    StateMachineContext context() {
         return context;
     }
 
@@ -206,7 +206,7 @@ final class ServicesStateMachine implements Abstraction {
                             Outcome.Reason.NO_SUCH_TARGET,
                             "no member of the group has ever had a service '" + service + "'"));
         }
-        Call call = new Call(index, entry.sender(), ByteBuffer.wrap(in.copy(Call.REQUEST_BYTES)));
+        ServiceCall call = new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.copy(ServiceCall.REQUEST_BYTES)));
         Optional<EntryCodec.Refusal> refusal = replicatedService.call(call, encoding);
         if (refusal.isPresent()) {
             return refused(entry, token, refusal.get());

@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 
 /**
  * Writes all services as they were at one index: their carriers, the states of their algorithms, and this member's {@linkplain ServiceState states}.

@@ -110,7 +110,7 @@ record ExportedService(
             builder = builder.stateless();
         }
         if (flags.getOrDefault(RESULTS, false)) {
-            builder = builder.compared();
+            builder = builder.ejectOnMismatch();
         }
         return builder.by(algorithm);
     }

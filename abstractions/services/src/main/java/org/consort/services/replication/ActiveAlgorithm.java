@@ -2,7 +2,7 @@ package org.consort.services.replication;
 
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
-import org.consort.spi.replication.Site;
+import org.consort.spi.replication.ReplicationContext;
 import org.osgi.service.component.annotations.Component;
 
 /** Active replication: every object executes every call, in the order of the log, and members compare the results. */
@@ -21,7 +21,7 @@ public final class ActiveAlgorithm implements ReplicationAlgorithm {
     }
 
     @Override
-    public Replication begin(Site site) {
+    public Replication begin(ReplicationContext site) {
         return new ActiveReplication(site);
     }
 }

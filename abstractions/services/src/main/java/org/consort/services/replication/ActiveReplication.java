@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.MemberId;
-import org.consort.spi.replication.Call;
 import org.consort.spi.replication.Replication;
-import org.consort.spi.replication.Site;
+import org.consort.spi.replication.ReplicationContext;
+import org.consort.spi.replication.ServiceCall;
 
 /**
  * Active replication: every object executes every call, in the order of the log. A carrier answers the callers at its own member. The longest-serving
@@ -31,7 +31,7 @@ final class ActiveReplication implements Replication {
     private static final int RESULT = 2;
     private static final int LOST = 3;
 
-    private final Site site;
+    private final ReplicationContext site;
     private final ComparisonMarks marks = new ComparisonMarks();
     private final CarrierReports reports = new CarrierReports();
 
@@ -43,12 +43,12 @@ final class ActiveReplication implements Replication {
     private List<MemberId> carriers = List.of();
     private Digest digest = Digest.PARTIAL;
 
-    ActiveReplication(Site site) {
+    ActiveReplication(ReplicationContext site) {
         this.site = site;
     }
 
     @Override
-    public void ordered(Call call) {
+    public void ordered(ServiceCall call) {
         long waiting = marks.calls() - reports.released().calls();
         long bytes = marks.bytes() - reports.released().bytes() + call.request().remaining();
         if (waiting >= WINDOW_CALLS || waiting > 0 && bytes > WINDOW_BYTES || awaited.size() >= 2 * WINDOW_CALLS) {
@@ -63,7 +63,7 @@ final class ActiveReplication implements Replication {
     }
 
     @Override
-    public void executed(Call call, ByteBuffer result) {
+    public void executed(ServiceCall call, ByteBuffer result) {
         site.answer(call.index(), result);
         if (awaited.containsKey(call.index())) {
             keep(call.index(), result);
@@ -143,7 +143,7 @@ final class ActiveReplication implements Replication {
             }
             case RESULT -> {
                 long call = message.getLong();
-                ByteBuffer result = ReplicationCodec.slice(message, 2 * Call.RESULT_BYTES);
+                ByteBuffer result = ReplicationCodec.slice(message, 2 * ServiceCall.RESULT_BYTES);
                 if (awaited.remove(call) != null) {
                     site.answer(call, result);
                 }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consort.spi.replication.Call;
+import org.consort.spi.replication.ServiceCall;
 
 /** Counts calls, and sets the marks at which members compare their results. The marks are the same at every member. */
 final class ComparisonMarks {
@@ -35,7 +35,7 @@ final class ComparisonMarks {
         return bytes;
     }
 
-    void count(Call call) {
+    void count(ServiceCall call) {
         calls++;
         bytes += call.request().remaining();
         if (calls - last.calls() >= EVERY_CALLS || bytes - last.bytes() >= EVERY_BYTES) {

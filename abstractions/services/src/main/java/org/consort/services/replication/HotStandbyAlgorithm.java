@@ -2,7 +2,7 @@ package org.consort.services.replication;
 
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
-import org.consort.spi.replication.Site;
+import org.consort.spi.replication.ReplicationContext;
 import org.osgi.service.component.annotations.Component;
 
 /**
@@ -26,7 +26,7 @@ public final class HotStandbyAlgorithm implements ReplicationAlgorithm {
     }
 
     @Override
-    public Replication begin(Site site) {
+    public Replication begin(ReplicationContext site) {
         return new HotStandbyReplication(site);
     }
 }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.MemberId;
-import org.consort.spi.replication.Attempt;
-import org.consort.spi.replication.Call;
-import org.consort.spi.replication.Change;
 import org.consort.spi.replication.Replication;
-import org.consort.spi.replication.Site;
+import org.consort.spi.replication.ReplicationContext;
+import org.consort.spi.replication.ServiceCall;
+import org.consort.spi.replication.SpeculativeResult;
+import org.consort.spi.replication.StateChange;
 
 /**
  * Hot standby: the primary executes the calls in the log that have no outcome yet. It writes their outcomes, with the changes of the state, to the
@@ -30,20 +30,20 @@ final class HotStandbyReplication implements Replication {
     private static final int BATCH_CALLS = 256;
     private static final int BATCH_BYTES = 1 << 20;
 
-    private final Site site;
-    private final TreeMap<Long, Call> open = new TreeMap<>();
+    private final ReplicationContext site;
+    private final TreeMap<Long, ServiceCall> open = new TreeMap<>();
     private Optional<MemberId> primary = Optional.empty();
     private long term;
     private long number;
     private long openBytes;
     private boolean trying;
 
-    HotStandbyReplication(Site site) {
+    HotStandbyReplication(ReplicationContext site) {
         this.site = site;
     }
 
     @Override
-    public void ordered(Call call) {
+    public void ordered(ServiceCall call) {
         int bytes = call.request().remaining();
         if (open.size() >= OPEN_CALLS || openBytes + bytes > OPEN_BYTES) {
             site.refuse(open.size() + " calls wait for the primary, " + primary.orElseThrow());
@@ -59,9 +59,9 @@ final class HotStandbyReplication implements Replication {
         if (trying || open.isEmpty() || !isPrimary()) {
             return;
         }
-        List<Call> batch = new ArrayList<>();
+        List<ServiceCall> batch = new ArrayList<>();
         int bytes = 0;
-        for (Call call : open.values()) {
+        for (ServiceCall call : open.values()) {
             bytes += call.request().remaining();
             if (!batch.isEmpty() && (batch.size() == BATCH_CALLS || bytes > BATCH_BYTES)) {
                 break;
@@ -77,7 +77,7 @@ final class HotStandbyReplication implements Replication {
     }
 
     @Override
-    public void attempted(Attempt attempt) {
+    public void attempted(SpeculativeResult attempt) {
         site.say(ReplicationCodec.message(out -> {
             out.writeLong(term);
             out.writeLong(number + 1);
@@ -95,13 +95,13 @@ final class HotStandbyReplication implements Replication {
         if (primary.filter(by::equals).isEmpty() || message.getLong() != term || message.getLong() != number + 1) {
             return;
         }
-        Change change = new Change(message.get() == 1, ReplicationCodec.slice(message, Change.BYTES));
+        StateChange change = new StateChange(message.get() == 1, ReplicationCodec.slice(message, StateChange.BYTES));
         List<Long> calls = new ArrayList<>();
         List<ByteBuffer> results = new ArrayList<>();
         try {
             while (message.hasRemaining()) {
                 calls.add(message.getLong());
-                results.add(ReplicationCodec.slice(message, 2 * Call.RESULT_BYTES));
+                results.add(ReplicationCodec.slice(message, 2 * ServiceCall.RESULT_BYTES));
             }
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("an outcome ends too soon", e);
@@ -110,7 +110,7 @@ final class HotStandbyReplication implements Replication {
         trying = trying && !isPrimary();
         site.apply(change, index, isPrimary());
         for (int i = 0; i < calls.size(); i++) {
-            Call call = open.remove(calls.get(i));
+            ServiceCall call = open.remove(calls.get(i));
             if (call != null) {
                 openBytes -= call.request().remaining();
                 site.answer(call.index(), results.get(i));
@@ -140,7 +140,7 @@ final class HotStandbyReplication implements Replication {
         out.writeLong(number);
         ReplicationCodec.write(out, primary.stream().toList());
         out.writeInt(open.size());
-        for (Call call : open.values()) {
+        for (ServiceCall call : open.values()) {
             out.writeLong(call.index());
             ReplicationCodec.write(out, call.origin());
             ReplicationCodec.write(out, call.request());
@@ -154,7 +154,8 @@ final class HotStandbyReplication implements Replication {
         primary = ReplicationCodec.members(in).stream().findFirst();
         for (int left = ReplicationCodec.count(in, OPEN_CALLS); left > 0; left--) {
             long index = in.readLong();
-            Call call = new Call(index, ReplicationCodec.member(in), ReplicationCodec.bytes(in, Call.REQUEST_BYTES));
+            ServiceCall call = new ServiceCall(
+                    index, ReplicationCodec.member(in), ReplicationCodec.bytes(in, ServiceCall.REQUEST_BYTES));
             open.put(index, call);
             openBytes += call.request().remaining();
         }

@@ -20,7 +20,7 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.service.Services;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Snapshot;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.testkit.abstraction.OrderedEntry;
 import org.consort.testkit.abstraction.RecordingContext;

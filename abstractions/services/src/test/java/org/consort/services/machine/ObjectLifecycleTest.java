@@ -119,7 +119,7 @@ class ObjectLifecycleTest {
         assertEquals(101, meanwhile.join());
         assertEquals(first.texts, late.texts);
         assertEquals(List.of(Role.LIVE, Role.LIVE), roles(cluster));
-        assertTrue(cluster.at(1).live("ledger").isDone());
+        assertTrue(cluster.at(1).ready("ledger").isDone());
     }
 
     @Test
@@ -484,7 +484,7 @@ class ObjectLifecycleTest {
         Cluster cluster = new Cluster(2);
         carry(cluster, 0, new PlainNotesService(), "active");
         carry(cluster, 1, new PlainNotesService(), "hot-standby");
-        CompletableFuture<ServiceInfo> live = cluster.at(1).live("ledger");
+        CompletableFuture<ServiceInfo> live = cluster.at(1).ready("ledger");
         assertTrue(assertThrows(CompletionException.class, live::join)
                 .getMessage()
                 .contains("algorithm 'active' in this group, not 'hot-standby'"));

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.MemberId;
-import org.consort.spi.replication.Attempt;
-import org.consort.spi.replication.Call;
-import org.consort.spi.replication.Change;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
-import org.consort.spi.replication.Site;
+import org.consort.spi.replication.ReplicationContext;
+import org.consort.spi.replication.ServiceCall;
+import org.consort.spi.replication.SpeculativeResult;
+import org.consort.spi.replication.StateChange;
 
 /**
  * Passive replication with checkpoints: an example of an algorithm that others could write. The first carrier executes the calls, and sends its state
@@ -32,26 +32,26 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
     }
 
     @Override
-    public Replication begin(Site site) {
+    public Replication begin(ReplicationContext site) {
         return new Passive(site);
     }
 
     private static final class Passive implements Replication {
-        private final Site site;
-        private final TreeMap<Long, Call> open = new TreeMap<>();
-        private final TreeMap<Long, Call> since = new TreeMap<>();
+        private final ReplicationContext site;
+        private final TreeMap<Long, ServiceCall> open = new TreeMap<>();
+        private final TreeMap<Long, ServiceCall> since = new TreeMap<>();
         private List<MemberId> carriers = List.of();
         private long term;
         private long number;
         private boolean trying;
         private boolean fresh = true;
 
-        Passive(Site site) {
+        Passive(ReplicationContext site) {
             this.site = site;
         }
 
         @Override
-        public void ordered(Call call) {
+        public void ordered(ServiceCall call) {
             open.put(call.index(), call);
             attempt();
         }
@@ -62,7 +62,7 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
 
         private void attempt() {
             if (isFirst() && !trying && !open.isEmpty()) {
-                TreeMap<Long, Call> batch = new TreeMap<>(open);
+                TreeMap<Long, ServiceCall> batch = new TreeMap<>(open);
                 if (fresh) {
                     batch.putAll(since);
                 }
@@ -73,7 +73,7 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
         }
 
         @Override
-        public void attempted(Attempt attempt) {
+        public void attempted(SpeculativeResult attempt) {
             boolean full = (number + 1) % EVERY == 0 && attempt.change().whole();
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -106,7 +106,7 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
             number++;
             trying = false;
             while (message.hasRemaining()) {
-                Call call = open.remove(message.getLong());
+                ServiceCall call = open.remove(message.getLong());
                 ByteBuffer result = slice(message);
                 if (call != null) {
                     since.put(call.index(), call);
@@ -116,7 +116,7 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
             if (full) {
                 since.clear();
             }
-            site.apply(full ? new Change(true, state) : Change.NONE, index, isFirst());
+            site.apply(full ? new StateChange(true, state) : StateChange.NONE, index, isFirst());
             attempt();
         }
 
@@ -143,9 +143,9 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
         public void save(DataOutput out) throws IOException {
             out.writeLong(term);
             out.writeLong(number);
-            for (Map<Long, Call> calls : List.of(open, since)) {
+            for (Map<Long, ServiceCall> calls : List.of(open, since)) {
                 out.writeInt(calls.size());
-                for (Call call : calls.values()) {
+                for (ServiceCall call : calls.values()) {
                     byte[] request = new byte[call.request().remaining()];
                     call.request().get(request);
                     out.writeLong(call.index());
@@ -159,12 +159,12 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
         public void restore(DataInput in) throws IOException {
             term = in.readLong();
             number = in.readLong();
-            for (Map<Long, Call> calls : List.of(open, since)) {
+            for (Map<Long, ServiceCall> calls : List.of(open, since)) {
                 for (int left = in.readInt(); left > 0; left--) {
                     long index = in.readLong();
                     byte[] request = new byte[in.readInt()];
                     in.readFully(request);
-                    calls.put(index, new Call(index, new MemberId("somebody", 0), ByteBuffer.wrap(request)));
+                    calls.put(index, new ServiceCall(index, new MemberId("somebody", 0), ByteBuffer.wrap(request)));
                 }
             }
             carriers = new ArrayList<>();

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionException;
 import org.consort.Outcome;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
-import org.consort.service.ServiceFailure;
 import org.consort.service.ServiceInfo.Role;
+import org.consort.service.ServiceInvocationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -205,9 +205,11 @@ class ReplicationTest {
                 "no money",
                 assertInstanceOf(NotesService.OverdrawnException.class, failure(cluster, declared))
                         .getMessage());
-        ServiceFailure other = assertInstanceOf(ServiceFailure.class, failure(cluster, fail(proxy, "otherwise")));
+        ServiceInvocationException other =
+                assertInstanceOf(ServiceInvocationException.class, failure(cluster, fail(proxy, "otherwise")));
         assertEquals(IllegalStateException.class.getName(), other.type());
-        ServiceFailure error = assertInstanceOf(ServiceFailure.class, failure(cluster, fail(proxy, "memory")));
+        ServiceInvocationException error =
+                assertInstanceOf(ServiceInvocationException.class, failure(cluster, fail(proxy, "memory")));
         assertEquals(OutOfMemoryError.class.getName(), error.type());
         assertEquals(1, cluster.settled(proxy.addLater("it serves on")));
     }
@@ -287,7 +289,7 @@ class ReplicationTest {
             });
             cluster.at(i)
                     .replicate(NotesService.class, "ledger", objects.get(i))
-                    .compared()
+                    .ejectOnMismatch()
                     .active();
             cluster.settle();
         }

@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.service.Services;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
 
 class ServicesContractTest extends AbstractionContract {
 
     @Override
-    protected AbstractionFactory factory() {
+    protected ModelFactory factory() {
         return new ServicesFactory();
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** A parsed command line: the options by name, and the other words in order. After {@code --} there are no options. */
 public final class CommandLine {
@@ -44,7 +44,8 @@ public final class CommandLine {
             throw new IllegalArgumentException("unknown option '" + name + "'"
                     + (names.isEmpty()
                             ? ""
-                            : "; nearest known: " + Nearest.to(name, names).get(0)));
+                            : "; nearest known: "
+                                    + NameSuggestions.to(name, names).get(0)));
         } else if (equals < 0 && !rest.hasNext()) {
             throw new IllegalArgumentException(name + " wants a value");
         } else {

@@ -16,7 +16,7 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
 
@@ -136,7 +136,7 @@ final class SeedProbe implements ChannelHandler {
     public void writable(MemberId peer) {}
 
     @Override
-    public void crashed(MemberId peer, Evidence evidence) {}
+    public void crashed(MemberId peer, CrashEvidence evidence) {}
 
     @Override
     public void deadline(long nowNanos) {}

@@ -13,7 +13,7 @@ import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.JsonText;
 import org.consort.launcher.client.Terminal;
 import org.consort.launcher.client.WatchOption;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** Runs one command of the {@link CommandCatalogue}: finds the node, sends the request, and prints the response. */
 public final class RemoteCommand {
@@ -86,7 +86,7 @@ public final class RemoteCommand {
     private static String nearestVerb(String verb) {
         List<String> all = new ArrayList<>(OF_SCRIPT);
         all.addAll(CommandCatalogue.verbs());
-        return Nearest.to(verb, all).get(0);
+        return NameSuggestions.to(verb, all).get(0);
     }
 
     private static Command choose(List<Command> alike, List<String> given) {
@@ -102,7 +102,7 @@ public final class RemoteCommand {
                 + (second.isEmpty() || second.startsWith("-")
                         ? ""
                         : "; nearest to '" + second + "': "
-                                + Nearest.to(second, known).get(0)));
+                                + NameSuggestions.to(second, known).get(0)));
     }
 
     private static ApiClient api(CommandLine line) throws IOException {

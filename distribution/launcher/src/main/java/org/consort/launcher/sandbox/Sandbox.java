@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consort.launcher.client.CommandLine;
 import org.consort.launcher.client.Terminal;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 
 /** Implements {@code consort sandbox}: starts, shows and stops the sandbox. */
 public final class Sandbox {
@@ -76,7 +76,8 @@ public final class Sandbox {
             case "stop" -> stop();
             default ->
                 throw new IllegalArgumentException("no verb '" + verb + "'; nearest: "
-                        + Nearest.to(verb, List.of("start", "status", "stop")).get(0));
+                        + NameSuggestions.to(verb, List.of("start", "status", "stop"))
+                                .get(0));
         };
     }
 

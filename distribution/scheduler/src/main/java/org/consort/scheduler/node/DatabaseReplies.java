@@ -1,7 +1,7 @@
 package org.consort.scheduler.node;
 
 import org.consort.Reply;
-import org.consort.database.Refusal;
+import org.consort.database.DatabaseError;
 import org.consort.scheduler.SchedulerException;
 import org.consort.scheduler.SchedulerException.Reason;
 
@@ -24,7 +24,7 @@ final class DatabaseReplies {
             throw new SchedulerException(Reason.UNAVAILABLE, "the group can't be asked now: " + no.detail());
         }
         if (reply instanceof Reply.Refused<T> no
-                && reply.refusal().filter(Refusal.QUOTA::equals).isPresent()) {
+                && reply.refusal().filter(DatabaseError.QUOTA::equals).isPresent()) {
             throw new SchedulerException(
                     Reason.FULL, "jobs are kept in the group's database, which is full: " + no.detail());
         }

@@ -25,7 +25,7 @@ final class GroupScheduler implements AutoCloseable {
      * @throws IllegalArgumentException if the group has no database
      */
     GroupScheduler(Group group, String home, Capacity capacity) throws IOException {
-        JobTable table = new JobTable(group.abstraction(Database.class));
+        JobTable table = new JobTable(group.get(Database.class));
         ProcessTree tree = new ProcessTree(home + "//").of(group.name());
         tree.kill();
         reaper = tree.startReaper();

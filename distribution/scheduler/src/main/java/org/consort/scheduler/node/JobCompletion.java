@@ -3,7 +3,7 @@ package org.consort.scheduler.node;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.database.Event;
+import org.consort.database.RowEvent;
 import org.consort.database.WatchListener;
 import org.consort.scheduler.Job;
 
@@ -21,7 +21,7 @@ final class JobCompletion implements WatchListener {
     }
 
     @Override
-    public void changed(long revision, List<Event> events) {
+    public void changed(long revision, List<RowEvent> events) {
         look(events.get(events.size() - 1).row().flatMap(JobTable::version).map(VersionedJob::job));
     }
 

@@ -19,15 +19,15 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.ProtocolStack;
 import org.consort.Reply;
-import org.consort.Stack;
 import org.consort.View;
-import org.consort.database.Committed;
-import org.consort.database.Event;
-import org.consort.database.Refusal;
+import org.consort.database.CommitResult;
+import org.consort.database.DatabaseError;
+import org.consort.database.RowEvent;
 import org.consort.database.WatchListener;
 import org.consort.scheduler.Job;
-import org.consort.scheduler.Output;
+import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.process.ExitStatus;
 import org.consort.scheduler.process.ProcessTree;
 import org.slf4j.Logger;
@@ -92,7 +92,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     @Override
-    public void changed(long revision, List<Event> events) {
+    public void changed(long revision, List<RowEvent> events) {
         thread.execute(() -> {
             events.forEach(event -> hear(revision, event));
             wake();
@@ -120,7 +120,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     @Override
-    public void onStack(Stack stack, long epoch) {
+    public void onStack(ProtocolStack stack, long epoch) {
         unprotected.observe(stack, group.self());
         wake();
     }
@@ -139,7 +139,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    private void hear(long revision, Event event) {
+    private void hear(long revision, RowEvent event) {
         String id = event.key().toString();
         Optional<VersionedJob> before = board.get(id);
         if (before.filter(known -> known.revision() >= revision).isPresent()) {
@@ -156,7 +156,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             dismiss();
         }
         if (isIn) {
-            Stack stack = group.stack();
+            ProtocolStack stack = group.stack();
             unprotected.observe(stack, group.self());
             refuseIfOpen(stack);
             View view = group.view();
@@ -213,7 +213,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /** Everybody who can join the group can have commands run by its members. At the level {@code none}, that is each user of this machine. */
-    private void refuseIfOpen(Stack stack) {
+    private void refuseIfOpen(ProtocolStack stack) {
         boolean isOpen = capacity.slots() > 0
                 && !capacity.unprotected()
                 && stack.security().equals("none");
@@ -276,7 +276,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         var unused = change(queued, mine, Optional.empty())
                 .thenAcceptAsync(
                         reply -> {
-                            if (!(reply instanceof Reply.Done<Committed> done)) {
+                            if (!(reply instanceof Reply.Done<CommitResult> done)) {
                                 slots.remove(queued.id(), slot);
                             } else if (slots.get(queued.id()) == slot) {
                                 Job job =
@@ -295,7 +295,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         var unused = change(running, end, Optional.of(status.output()))
                 .thenAcceptAsync(
                         reply -> {
-                            if (reply.refusal().equals(Optional.of(Refusal.QUOTA))) {
+                            if (reply.refusal().equals(Optional.of(DatabaseError.QUOTA))) {
                                 // The result is more important than the output, so it is written without.
                                 change(running, end, Optional.empty());
                             }
@@ -312,7 +312,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /** Requests a transition of a job, once for each of its revisions. A request that was refused for lack of space or members is repeated. */
-    private CompletableFuture<Reply<Committed>> change(VersionedJob was, Job next, Optional<Output> output) {
+    private CompletableFuture<Reply<CommitResult>> change(VersionedJob was, Job next, Optional<JobOutput> output) {
         if (!asked.add(was.revision())) {
             return new CompletableFuture<>();
         }
@@ -329,12 +329,12 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /** Whether the job has a new revision now, written by this member or by another that was faster. */
-    private static boolean isAnswered(Reply<Committed> reply) {
-        return reply.isDone() || reply.refusal().equals(Optional.of(Refusal.CONFLICT));
+    private static boolean isAnswered(Reply<CommitResult> reply) {
+        return reply.isDone() || reply.refusal().equals(Optional.of(DatabaseError.CONFLICT));
     }
 
     /** Returns the output so far of a job that runs at this member. */
-    CompletableFuture<Optional<Output>> output(String id) {
+    CompletableFuture<Optional<JobOutput>> output(String id) {
         return CompletableFuture.supplyAsync(
                 () -> Optional.ofNullable(slots.get(id)).flatMap(JobSlot::output), thread);
     }

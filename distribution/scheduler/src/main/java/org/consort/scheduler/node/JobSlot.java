@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consort.scheduler.Job;
-import org.consort.scheduler.Output;
+import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.process.CommandProcess;
 import org.consort.scheduler.process.ExitStatus;
 import org.consort.scheduler.process.ProcessTree;
@@ -43,7 +43,7 @@ final class JobSlot {
         return status;
     }
 
-    Optional<Output> output() {
+    Optional<JobOutput> output() {
         return run.map(CommandProcess::output);
     }
 }

@@ -12,20 +12,20 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.consort.Registration;
 import org.consort.Reply;
-import org.consort.database.Committed;
+import org.consort.database.CommitResult;
 import org.consort.database.Database;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
-import org.consort.database.Range;
-import org.consort.database.Reading;
+import org.consort.database.KeyRange;
 import org.consort.database.Row;
-import org.consort.database.Session;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
+import org.consort.database.TransactionContext;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Output;
 import org.consort.scheduler.SchedulerException;
 import org.consort.scheduler.SchedulerException.Reason;
 import org.slf4j.Logger;
@@ -96,7 +96,7 @@ final class JobTable {
      * A job that this one depends on has to exist. If it has finished, it is written again: a member that does not know
      * of the new job yet then can't delete it.
      */
-    private static void hold(Session session, String id) {
+    private static void hold(TransactionContext session, String id) {
         Job before = job(session, id).orElseThrow(() -> missing(id));
         if (before.state().isFinal()) {
             write(session, before);
@@ -122,22 +122,22 @@ final class JobTable {
     }
 
     /** Writes the next state of a job, if the job has not changed. */
-    CompletableFuture<Reply<Committed>> replace(VersionedJob was, Job next, Optional<Output> output) {
+    CompletableFuture<Reply<CommitResult>> replace(VersionedJob was, Job next, Optional<JobOutput> output) {
         Key key = Key.of(was.id());
         Transaction.Builder all =
-                Transaction.of().ifRevision(JOBS, key, was.revision()).put(JOBS, key, JobText.write(next));
+                Transaction.builder().ifRevision(JOBS, key, was.revision()).put(JOBS, key, JobText.write(next));
         output.ifPresent(written -> all.put(OUTPUT, key, bytes(written)));
-        return database.submit(all.done());
+        return database.submit(all.build());
     }
 
     /** Deletes jobs, if they have not changed. */
-    CompletableFuture<Reply<Committed>> forget(List<VersionedJob> old) {
-        Transaction.Builder all = Transaction.of();
+    CompletableFuture<Reply<CommitResult>> forget(List<VersionedJob> old) {
+        Transaction.Builder all = Transaction.builder();
         for (VersionedJob each : old) {
             Key key = Key.of(each.id());
             all.ifRevision(JOBS, key, each.revision()).delete(JOBS, key).delete(OUTPUT, key);
         }
-        return database.submit(all.done());
+        return database.submit(all.build());
     }
 
     CompletableFuture<Optional<Job>> job(String id) {
@@ -149,7 +149,7 @@ final class JobTable {
         return latest(JobTable::all);
     }
 
-    CompletableFuture<Optional<Output>> output(String id) {
+    CompletableFuture<Optional<JobOutput>> output(String id) {
         return latest(reading -> reading.get(OUTPUT, Key.of(id)).map(JobTable::output));
     }
 
@@ -163,7 +163,7 @@ final class JobTable {
             JobCompletion completion = new JobCompletion(this, id, end);
             completion.look(found);
             if (!end.isDone()) {
-                Watch since = Watch.from(found.orElseThrow().place(), JOBS, Range.only(Key.of(id)));
+                Watch since = Watch.from(found.orElseThrow().place(), JOBS, KeyRange.only(Key.of(id)));
                 Registration watching = database.watch(since, completion);
                 var unusedToo = end.whenComplete((job, failure) -> watching.close());
             }
@@ -172,18 +172,18 @@ final class JobTable {
 
     /** Watches all changes of jobs, from the oldest that is still available. */
     Registration watch(WatchListener listener) {
-        return database.watch(Watch.from(1, JOBS, Range.all()), listener);
+        return database.watch(Watch.from(1, JOBS, KeyRange.all()), listener);
     }
 
     /** All jobs in this member's current state, which may be outdated. */
     List<VersionedJob> known() {
-        try (Reading reading = database.now()) {
+        try (DatabaseSnapshot reading = database.snapshot()) {
             return isThere() ? all(reading) : List.of();
         }
     }
 
     /** Runs a transaction. If its body throws a {@link SchedulerException}, the future fails with that, not with the database's general refusal. */
-    private CompletableFuture<Job> transact(Session.Body<Job> body) {
+    private CompletableFuture<Job> transact(TransactionContext.Body<Job> body) {
         CompletableFuture<Job> refused = new CompletableFuture<>();
         return prepared()
                 .thenCompose(made -> database.transact(session -> {
@@ -205,17 +205,17 @@ final class JobTable {
     }
 
     /** A linearizable read. It does not run on the group's callback thread, because it may take long. */
-    private <T> CompletableFuture<T> latest(Function<Reading, T> look) {
-        return prepared().thenCompose(made -> database.latest()).thenApplyAsync(reply -> {
-            try (Reading reading = DatabaseReplies.orThrow(reply)) {
+    private <T> CompletableFuture<T> latest(Function<DatabaseSnapshot, T> look) {
+        return prepared().thenCompose(made -> database.linearizableSnapshot()).thenApplyAsync(reply -> {
+            try (DatabaseSnapshot reading = DatabaseReplies.orThrow(reply)) {
                 return look.apply(reading);
             }
         });
     }
 
-    private static List<VersionedJob> all(Reading reading) {
+    private static List<VersionedJob> all(DatabaseSnapshot reading) {
         List<VersionedJob> all = new ArrayList<>();
-        reading.scan(JOBS, Range.all(), Integer.MAX_VALUE)
+        reading.scan(JOBS, KeyRange.all(), Integer.MAX_VALUE)
                 .forEach(row -> version(row).ifPresent(all::add));
         return all;
     }
@@ -234,11 +234,11 @@ final class JobTable {
         return Instant.now().truncatedTo(ChronoUnit.MILLIS);
     }
 
-    private static Optional<Job> job(Session session, String id) {
+    private static Optional<Job> job(TransactionContext session, String id) {
         return session.get(JOBS, Key.of(id)).map(JobText::read);
     }
 
-    private static Job write(Session session, Job job) {
+    private static Job write(TransactionContext session, Job job) {
         session.put(JOBS, Key.of(job.id()), JobText.write(job));
         return job;
     }
@@ -247,16 +247,16 @@ final class JobTable {
         return new SchedulerException(Reason.NO_SUCH_JOB, "there is no job '" + id + "', or none any more");
     }
 
-    private static byte[] bytes(Output output) {
+    private static byte[] bytes(JobOutput output) {
         return ByteBuffer.allocate(Long.BYTES + output.tail().remaining())
                 .putLong(output.total())
                 .put(output.tail())
                 .array();
     }
 
-    private static Output output(Row row) {
+    private static JobOutput output(Row row) {
         ByteBuffer value = row.value();
         long total = value.remaining() < Long.BYTES ? 0 : value.getLong();
-        return new Output(value.slice(), total);
+        return new JobOutput(value.slice(), total);
     }
 }

@@ -17,9 +17,9 @@ import org.consort.MemberId;
 import org.consort.database.Row;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.Job.Attempt;
+import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Limits;
-import org.consort.scheduler.Target;
+import org.consort.scheduler.JobTarget;
 import org.consort.spi.Settings;
 
 /**
@@ -114,9 +114,10 @@ final class JobText {
                 command,
                 Optional.ofNullable(in.values().get("directory")),
                 in.under("environment").values(),
-                new Limits(duration(limits, "time"), duration(limits, "cpu"), limits.number("memory", 0, 0, ANY), (int)
-                        limits.number("output", Limits.OUTPUT_BYTES, 0, Limits.OUTPUT_MOST)),
-                new Target(
+                new JobLimits(
+                        duration(limits, "time"), duration(limits, "cpu"), limits.number("memory", 0, 0, ANY), (int)
+                                limits.number("output", JobLimits.OUTPUT_BYTES, 0, JobLimits.OUTPUT_MOST)),
+                new JobTarget(
                         Optional.ofNullable(in.values().get("target")),
                         in.under("target").values()),
                 after.isEmpty() ? List.of() : List.of(after.split(",")),

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Output;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerException;
 
@@ -61,7 +61,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Optional<Output>> output(String id) {
+    public CompletableFuture<Optional<JobOutput>> output(String id) {
         return guarded(runner.output(id))
                 .thenCompose(here -> here.isPresent() ? CompletableFuture.completedFuture(here) : table.output(id));
     }

@@ -3,7 +3,7 @@ package org.consort.scheduler.node;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consort.MemberId;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 
 /**
  * Knows which jobs were written before the group was protected, as far as this scheduler has seen it. Anybody could write any content then, so only the
@@ -23,7 +23,7 @@ final class UnprotectedWrites {
     }
 
     /** Notes the stack that the group runs on. A node that has rejoined can't know when that changed, and leaves the old jobs to those that do. */
-    void observe(Stack stack, MemberId self) {
+    void observe(ProtocolStack stack, MemberId self) {
         lock.lock();
         try {
             boolean isOpen = stack.security().equals("none");

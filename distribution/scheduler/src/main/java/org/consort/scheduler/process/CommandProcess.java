@@ -9,9 +9,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.JobLimits;
+import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Limits;
-import org.consort.scheduler.Output;
 
 /**
  * A running command with all its processes. A shell sets the limits, and then executes the command in its place. If it can't set a limit, it ends
@@ -29,7 +29,7 @@ public final class CommandProcess {
     /** Completes with a reason when the command has to be ended, or with an empty text when it has ended by itself. */
     private final CompletableFuture<String> end = new CompletableFuture<>();
 
-    private CommandProcess(Process process, ProcessTree tree, Limits limits) {
+    private CommandProcess(Process process, ProcessTree tree, JobLimits limits) {
         this.process = process;
         this.tree = tree;
         this.tail = new OutputTail(limits.outputBytes());
@@ -76,7 +76,7 @@ public final class CommandProcess {
         return "ulimit " + option + " " + value + " || exit 125\n";
     }
 
-    private void watch(Limits limits, CompletableFuture<ExitStatus> ended) {
+    private void watch(JobLimits limits, CompletableFuture<ExitStatus> ended) {
         var unused = process.onExit().thenRun(() -> end.complete(""));
         limits.time()
                 .ifPresent(time -> end.completeOnTimeout(
@@ -99,7 +99,7 @@ public final class CommandProcess {
     }
 
     /** The output so far. */
-    public Output output() {
+    public JobOutput output() {
         return tail.output();
     }
 

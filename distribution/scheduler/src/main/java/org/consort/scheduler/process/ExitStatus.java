@@ -2,7 +2,7 @@ package org.consort.scheduler.process;
 
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
-import org.consort.scheduler.Output;
+import org.consort.scheduler.JobOutput;
 
 /**
  * The result of a command.
@@ -11,10 +11,10 @@ import org.consort.scheduler.Output;
  * @param why it ended, in that case; else empty
  * @param output of the command
  */
-public record ExitStatus(OptionalInt exitCode, String why, Output output) {
+public record ExitStatus(OptionalInt exitCode, String why, JobOutput output) {
 
     /** The status of a command without an exit code and output. */
     public static ExitStatus because(String why) {
-        return new ExitStatus(OptionalInt.empty(), why, new Output(ByteBuffer.allocate(0), 0));
+        return new ExitStatus(OptionalInt.empty(), why, new JobOutput(ByteBuffer.allocate(0), 0));
     }
 }

@@ -2,7 +2,7 @@ package org.consort.scheduler.process;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.ReentrantLock;
-import org.consort.scheduler.Output;
+import org.consort.scheduler.JobOutput;
 
 /** Keeps the last bytes of the output in a ring buffer. Thread-safe, so the output can be read while the job writes. */
 final class OutputTail {
@@ -27,7 +27,7 @@ final class OutputTail {
         }
     }
 
-    Output output() {
+    JobOutput output() {
         lock.lock();
         try {
             int kept = (int) Math.min(total, ring.length);
@@ -35,7 +35,7 @@ final class OutputTail {
             for (long at = total - kept; at < total; at++) {
                 tail.put(ring[(int) (at % ring.length)]);
             }
-            return new Output(tail.flip(), total);
+            return new JobOutput(tail.flip(), total);
         } finally {
             lock.unlock();
         }

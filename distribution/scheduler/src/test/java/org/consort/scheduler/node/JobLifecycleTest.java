@@ -27,10 +27,10 @@ import org.consort.View;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.JobLimits;
+import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Limits;
-import org.consort.scheduler.Output;
-import org.consort.scheduler.Target;
+import org.consort.scheduler.JobTarget;
 import org.consort.scheduler.process.ExitStatus;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +39,7 @@ class JobLifecycleTest {
 
     private static final Instant NOW = Instant.parse("2026-12-17T10:00:00.123Z");
     private static final MemberId A = new MemberId("a", 7);
-    private static final Output NOTHING = new Output(ByteBuffer.allocate(0), 0);
+    private static final JobOutput NOTHING = new JobOutput(ByteBuffer.allocate(0), 0);
 
     @Test
     void a_job_is_begun_at_most_once_if_it_says_nothing() {
@@ -104,12 +104,12 @@ class JobLifecycleTest {
                 .directory(" /tmp/with blank ")
                 .environment("X.Y", " = ")
                 .environment("EMPTY", "")
-                .limits(Limits.NONE
+                .limits(JobLimits.NONE
                         .time(Duration.ofMillis(1500))
                         .cpu(Duration.ofSeconds(2))
                         .memory(1L << 40)
                         .output(0))
-                .at(new Target(Optional.of("b"), Map.of("role", "worker")))
+                .at(new JobTarget(Optional.of("b"), Map.of("role", "worker")))
                 .after("x", "y")
                 .attempts(3);
         Job queued = JobLifecycle.written(JobLifecycle.submitted(spec, NOW), 10);

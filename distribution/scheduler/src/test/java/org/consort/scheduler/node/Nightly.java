@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.util.concurrent.CompletableFuture;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Limits;
 import org.consort.scheduler.Scheduler;
 
 /** Makes a report each night, on any member that is available. */
@@ -14,7 +14,7 @@ record Nightly(Scheduler scheduler) {
     CompletableFuture<Job> report(LocalDate day) {
         JobSpec count = JobSpec.of("wc", "-l", "/etc/hosts")
                 .id("count-" + day)
-                .limits(Limits.NONE.time(Duration.ofMinutes(10)))
+                .limits(JobLimits.NONE.time(Duration.ofMinutes(10)))
                 .attempts(3);
         JobSpec send = JobSpec.shell("echo $WHAT is counted")
                 .id("send-" + day)

@@ -25,16 +25,16 @@ import java.util.concurrent.TimeUnit;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
+import org.consort.scheduler.JobTarget;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerException;
 import org.consort.scheduler.SchedulerException.Reason;
-import org.consort.scheduler.Target;
 import org.consort.spi.Settings;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -74,9 +74,10 @@ class SchedulerTest {
         Scheduler scheduler = members.at(0);
         Job queued = get(scheduler.submit(JobSpec.of("true").id("queued").attempts(2)));
         Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), JobTable.now());
-        get(members.group(0).abstraction(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged)));
+        get(members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged)));
 
-        StackOutcome outcome = get(members.group(0).changeStack(Stack.of("ring").secured("encrypted:k1")));
+        StackOutcome outcome =
+                get(members.group(0).changeStack(ProtocolStack.of("ring").secured("encrypted:k1")));
         assertTrue(outcome instanceof StackOutcome.Changed, outcome::toString);
 
         assertEquals(SKIPPED, get(scheduler.finished("queued")).state());
@@ -167,9 +168,9 @@ class SchedulerTest {
     void a_job_runs_where_it_is_to_run_or_waits() {
         Scheduler scheduler = members.at(0);
         JobSpec spec = JobSpec.of("true");
-        get(scheduler.submit(spec.id("named").at(Target.member("b"))));
-        get(scheduler.submit(spec.id("letter").at(Target.having(Map.of("letter", "a")))));
-        get(scheduler.submit(spec.id("nowhere").at(Target.member("c"))));
+        get(scheduler.submit(spec.id("named").at(JobTarget.member("b"))));
+        get(scheduler.submit(spec.id("letter").at(JobTarget.having(Map.of("letter", "a")))));
+        get(scheduler.submit(spec.id("nowhere").at(JobTarget.member("c"))));
         get(scheduler.submit(spec.id("later")));
 
         assertEquals("b", memberOf(get(scheduler.finished("named"))));
@@ -185,8 +186,8 @@ class SchedulerTest {
         Scheduler scheduler = members.at(2);
         members.scheduler(2).resize(Capacity.of(new Settings("scheduler", Map.of("slots", "2"))));
 
-        get(scheduler.submit(JobSpec.of("true").id("refused").at(Target.member("c"))));
-        get(scheduler.submit(JobSpec.of("true").id("later").at(Target.member("a"))));
+        get(scheduler.submit(JobSpec.of("true").id("refused").at(JobTarget.member("c"))));
+        get(scheduler.submit(JobSpec.of("true").id("later").at(JobTarget.member("a"))));
         get(scheduler.finished("later"));
 
         assertEquals(QUEUED, get(scheduler.job("refused")).orElseThrow().state());
@@ -198,7 +199,7 @@ class SchedulerTest {
     void a_job_is_cancelled_while_it_waits_and_while_it_runs_at_another_member() {
         Scheduler scheduler = members.at(2);
         get(scheduler.submit(
-                JobSpec.shell("echo up; exec sleep 1000").id("long").at(Target.member("a"))));
+                JobSpec.shell("echo up; exec sleep 1000").id("long").at(JobTarget.member("a"))));
         get(scheduler.submit(JobSpec.of("true").id("never").after("long")));
         await("long", RUNNING);
 
@@ -232,7 +233,7 @@ class SchedulerTest {
     @Test
     void a_scheduler_that_is_opened_anew_sees_to_the_jobs_of_the_one_before() throws Exception {
         Scheduler scheduler = members.at(2);
-        get(scheduler.submit(JobSpec.of("sleep", "1000").id("once").at(Target.member("a"))));
+        get(scheduler.submit(JobSpec.of("sleep", "1000").id("once").at(JobTarget.member("a"))));
         await("once", RUNNING);
 
         members.reopen(0, folder, TWO);

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consort.MemberId;
 import org.consort.scheduler.Job;
+import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.Limits;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +59,7 @@ class CommandProcessTest {
 
     @Test
     void the_end_of_the_output_is_kept_and_the_rest_is_counted() throws Exception {
-        ExitStatus status = run(JobSpec.shell("seq 100000").limits(Limits.NONE.output(14)));
+        ExitStatus status = run(JobSpec.shell("seq 100000").limits(JobLimits.NONE.output(14)));
 
         assertEquals("99999\n100000\n".substring(0, 13), status.output().text().substring(1));
         assertEquals(588895, status.output().total());
@@ -79,8 +79,8 @@ class CommandProcessTest {
     @Test
     void limits_hold_and_one_that_cannot_be_set_is_told() throws Exception {
         ExitStatus hungry = run(JobSpec.shell("head -c 200000000 /dev/zero | tail -c 150000000 | wc -c")
-                .limits(Limits.NONE.memory(50 << 20)));
-        ExitStatus busy = run(JobSpec.shell("while :; do :; done").limits(Limits.NONE.cpu(Duration.ofSeconds(1))));
+                .limits(JobLimits.NONE.memory(50 << 20)));
+        ExitStatus busy = run(JobSpec.shell("while :; do :; done").limits(JobLimits.NONE.cpu(Duration.ofSeconds(1))));
 
         assertEquals("0\n", hungry.output().text().replaceAll("(?m)^tail: .*\n", ""));
         assertTrue(busy.exitCode().orElseThrow() > 128, "ended by a signal: " + busy);
@@ -93,7 +93,7 @@ class CommandProcessTest {
             // Root is exempt from the limits.
             command.addAll(0, List.of("setpriv", "--reuid=65534", "--clear-groups"));
         }
-        command.addAll(CommandProcess.commandOf(JobSpec.of("echo", "ran").limits(Limits.NONE.memory(200 << 20))));
+        command.addAll(CommandProcess.commandOf(JobSpec.of("echo", "ran").limits(JobLimits.NONE.memory(200 << 20))));
 
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 
@@ -106,7 +106,7 @@ class CommandProcessTest {
     void at_the_time_limit_all_that_it_has_started_is_ended() throws Exception {
         Path child = folder.resolve("child");
         ExitStatus status = run(JobSpec.shell("setsid sh -c '" + STUBBORN.formatted(child) + "' & wait")
-                .limits(Limits.NONE.time(Duration.ofSeconds(2))));
+                .limits(JobLimits.NONE.time(Duration.ofSeconds(2))));
 
         assertEquals(OptionalInt.empty(), status.exitCode());
         assertTrue(status.why().contains("time limit of 2.0 s"), status.why());

@@ -12,13 +12,13 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Gate;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Reader;
-import org.consort.spi.protocol.Sink;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.views.BlockOrdering;
 import org.consort.views.ViewAgreement;
@@ -47,7 +47,7 @@ final class Sequencer implements Protocol, BlockOrdering {
     private static final int RESENDS_IN_VAIN = 15;
 
     private final MemberId self;
-    private final Gate sink;
+    private final GatedContext sink;
     private final long windowBytes;
     private final ViewAgreement views;
     private final OwnBlocks own = new OwnBlocks();
@@ -61,15 +61,15 @@ final class Sequencer implements Protocol, BlockOrdering {
     private int resends;
     private long resendAt = Long.MAX_VALUE;
 
-    Sequencer(MemberId self, Sink sink, long windowBytes) {
+    Sequencer(MemberId self, ProtocolContext sink, long windowBytes) {
         this.self = self;
-        this.sink = new Gate(sink);
+        this.sink = new GatedContext(sink);
         this.windowBytes = windowBytes;
         this.views = new ViewAgreement(self, this.sink, this);
     }
 
     @Override
-    public void start(Handover handover, long nowNanos) {
+    public void start(EpochStart handover, long nowNanos) {
         nextIndex = handover.nextIndex();
         handover.pending().forEach(own::add);
         views.start(handover.view(), nowNanos);
@@ -86,7 +86,7 @@ final class Sequencer implements Protocol, BlockOrdering {
     @Override
     public void submit(Block block) {
         own.add(block);
-        if (block.level() == Delivery.BROADCAST) {
+        if (block.level() == Delivery.BEST_EFFORT) {
             sink.deliver(block, nextIndex - 1);
         }
     }
@@ -212,7 +212,7 @@ final class Sequencer implements Protocol, BlockOrdering {
                 followers.get(from).acknowledge(number);
             }
             case STABLE -> held.stable(number, this::deliver);
-            default -> throw new BadFrame("kind " + kind);
+            default -> throw new BadFrameException("kind " + kind);
         }
     }
 
@@ -237,7 +237,7 @@ final class Sequencer implements Protocol, BlockOrdering {
         if (isMine && !own.isEmpty()) {
             own.delivered();
         }
-        if (!isMine || item.level() != Delivery.BROADCAST) {
+        if (!isMine || item.level() != Delivery.BEST_EFFORT) {
             sink.deliver(item.block(), item.indexes() == 0 ? first - 1 : first);
         }
     }

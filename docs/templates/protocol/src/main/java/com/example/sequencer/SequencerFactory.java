@@ -6,8 +6,8 @@ import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.osgi.service.component.annotations.Component;
 
 /** Creates protocols of type {@code sequencer}. */
@@ -34,7 +34,7 @@ public final class SequencerFactory implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, Sink sink) {
+    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
         return new Sequencer(self, sink, windowOf(settings));
     }
 

@@ -3,12 +3,12 @@ package com.example.sequencer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consort.Stack;
-import org.consort.testkit.sim.SeededRandom;
+import org.consort.ProtocolStack;
+import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
-import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 
 /** Runs the protocol in whole nodes, and changes the stack while faults happen: this tests the handover between epochs. */
@@ -31,7 +31,8 @@ class SequencerNodesTest {
         List<Schedule.Timed> changes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             String who = RandomSchedules.name(random.below(drawn.members()));
-            Stack other = new Stack(SequencerFactory.TYPE, Map.of("window.bytes", "" + random.between(1, 1 << 19)));
+            ProtocolStack other =
+                    new ProtocolStack(SequencerFactory.TYPE, Map.of("window.bytes", "" + random.between(1, 1 << 19)));
             changes.add(new Schedule.Timed(random.between(0, drawn.load().millis()), new Fault.Restack(who, other)));
         }
         return drawn.alsoFaults(changes);

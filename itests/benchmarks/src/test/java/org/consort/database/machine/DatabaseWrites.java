@@ -8,7 +8,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.database.Key;
 import org.consort.database.TableInfo;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.abstraction.OrderedEntry;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Fork;
@@ -36,11 +36,13 @@ public class DatabaseWrites {
     private long index;
     private int row;
 
-    private Context context() {
+    private StateMachineContext context() {
         Group group = (Group) Proxy.newProxyInstance(
                 Group.class.getClassLoader(), new Class<?>[] {Group.class}, (proxy, method, arguments) -> self.id());
-        return (Context) Proxy.newProxyInstance(
-                Context.class.getClassLoader(), new Class<?>[] {Context.class}, (proxy, method, arguments) -> group);
+        return (StateMachineContext) Proxy.newProxyInstance(
+                StateMachineContext.class.getClassLoader(),
+                new Class<?>[] {StateMachineContext.class},
+                (proxy, method, arguments) -> group);
     }
 
     /** Fills the table with small rows. */

@@ -22,9 +22,9 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.Reply;
 import org.consort.database.Database;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
-import org.consort.database.Range;
-import org.consort.database.Reading;
+import org.consort.database.KeyRange;
 
 /**
  * A member of a group. It writes one row after the other, and prints a line for each that is acknowledged. It answers each line on standard input with
@@ -59,7 +59,7 @@ final class MemberProgram {
 
     private MemberProgram(Group group, String node) {
         this.group = group;
-        this.database = group.abstraction(Database.class);
+        this.database = group.get(Database.class);
         this.writer = node + "-" + System.currentTimeMillis() + "-";
     }
 
@@ -104,7 +104,7 @@ final class MemberProgram {
             case "oldest" -> group.view().members().get(0).name();
             case "submit large message" ->
                 group.submit(ByteBuffer.allocate(LARGE_ROW_BYTES)).toString();
-            case "why" -> group.why();
+            case "why" -> group.stateDetail();
             case "rows" -> rows();
             case "stop writing" -> {
                 writing.acquire();
@@ -126,7 +126,7 @@ final class MemberProgram {
     private String state() {
         Group.State state = group.state();
         if (state == Group.State.JOINING) {
-            return state + " " + group.why();
+            return state + " " + group.stateDetail();
         }
         return state
                 + group.view().members().stream().map(Member::name).sorted().collect(Collectors.joining(",", " ", ""));
@@ -137,8 +137,8 @@ final class MemberProgram {
         if (!database.tables().containsKey(TABLE)) {
             return "";
         }
-        try (Reading now = database.now()) {
-            return now.scan(TABLE, Range.all(), Integer.MAX_VALUE).stream()
+        try (DatabaseSnapshot now = database.snapshot()) {
+            return now.scan(TABLE, KeyRange.all(), Integer.MAX_VALUE).stream()
                     .map(row -> row.key().toString())
                     .collect(Collectors.joining(" "));
         }

@@ -14,12 +14,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.consort.Reply;
 import org.consort.database.Database;
-import org.consort.database.Event;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
-import org.consort.database.Range;
-import org.consort.database.Reading;
-import org.consort.database.Refusal;
+import org.consort.database.KeyRange;
 import org.consort.database.Row;
+import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.osgi.framework.BundleActivator;
@@ -77,7 +77,7 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
 
     private void write(Database to, String row) {
         try {
-            var unused = to.compareAndPut(TABLE, Key.of(row), 0, row.getBytes(StandardCharsets.UTF_8))
+            var unused = to.putIfRevision(TABLE, Key.of(row), 0, row.getBytes(StandardCharsets.UTF_8))
                     .thenAccept(reply -> {
                         told(to, row, reply);
                         window.release();
@@ -91,7 +91,7 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
     private void told(Database to, String row, Reply<Long> reply) {
         if (reply instanceof Reply.Done<Long> done) {
             acknowledged.put(row, done.value());
-        } else if (reply.refusal().equals(Optional.of(Refusal.NO_SUCH_TABLE))) {
+        } else if (reply.refusal().equals(Optional.of(DatabaseError.NO_SUCH_TABLE))) {
             var unused = to.create(TABLE);
         } else if (reply instanceof Reply.Rejected<Long> no) {
             count(no.reason().name());
@@ -112,7 +112,7 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
                 Collection<ServiceReference<Database>> found = context.getServiceReferences(Database.class, FILTER);
                 if (!found.isEmpty()) {
                     Database there = context.getService(found.iterator().next());
-                    there.watch(Watch.from(1, TABLE, Range.all()), listener);
+                    there.watch(Watch.from(1, TABLE, KeyRange.all()), listener);
                     database = there;
                 }
             } catch (InvalidSyntaxException | RuntimeException e) {
@@ -150,8 +150,8 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
     }
 
     private List<Row> rows() {
-        try (Reading reading = database.now()) {
-            return reading.scan(TABLE, Range.all(), Integer.MAX_VALUE);
+        try (DatabaseSnapshot reading = database.snapshot()) {
+            return reading.scan(TABLE, KeyRange.all(), Integer.MAX_VALUE);
         }
     }
 
@@ -163,7 +163,7 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
         private long last;
 
         @Override
-        public void changed(long revision, List<Event> events) {
+        public void changed(long revision, List<RowEvent> events) {
             heard.addAndGet(events.size());
             if (revision <= last) {
                 disordered.incrementAndGet();

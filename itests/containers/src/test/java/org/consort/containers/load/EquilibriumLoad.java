@@ -10,9 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.consort.ReplyException;
 import org.consort.equilibrium.Agreement;
+import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Equilibrium;
-import org.consort.equilibrium.Join;
-import org.consort.equilibrium.Standing;
+import org.consort.equilibrium.MaxMap;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -84,7 +84,7 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
                     return false;
                 }
                 Agreement<Map<String, Long>> all =
-                        context.getService(found.iterator().next()).agreement("levels", new Join());
+                        context.getService(found.iterator().next()).agreement("levels", new MaxMap());
                 all.onSettled(0, standing -> heard.incrementAndGet());
                 levels = all;
             } catch (InvalidSyntaxException e) {
@@ -121,7 +121,7 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
         }
     }
 
-    private void show(Standing<Map<String, Long>> now, Map<String, String> all) {
+    private void show(AgreementStatus<Map<String, Long>> now, Map<String, String> all) {
         all.put("settled", String.valueOf(now.isSettled()));
         all.put("value", new TreeMap<>(now.value()).toString());
         all.put("learned", String.valueOf(now.value().getOrDefault(own, 0L)));

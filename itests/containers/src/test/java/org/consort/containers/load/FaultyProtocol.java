@@ -10,8 +10,8 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -46,7 +46,7 @@ public final class FaultyProtocol implements BundleActivator {
         }
 
         @Override
-        public Protocol create(Settings settings, MemberId self, Sink sink) {
+        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
             Protocol real = ring.create(settings, self, sink);
             AtomicBoolean stalled = new AtomicBoolean();
             InvocationHandler faults = (proxy, method, arguments) -> {

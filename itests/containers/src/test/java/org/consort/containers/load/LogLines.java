@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.consort.control.Execution;
+import org.consort.control.ChangeExecution;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 
@@ -15,7 +15,7 @@ final class LogLines implements InlineHandler {
     private int adopted;
 
     @Override
-    public synchronized ByteBuffer apply(Execution execution) {
+    public synchronized ByteBuffer apply(ChangeExecution execution) {
         lines.add(
                 StandardCharsets.UTF_8.decode(execution.argument().duplicate()).toString());
         return Handler.EMPTY;

@@ -11,13 +11,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.consort.Reply;
 import org.consort.ReplyException;
-import org.consort.memory.Change;
 import org.consort.memory.Memory;
+import org.consort.memory.MemoryEvent;
+import org.consort.memory.NumberType;
 import org.consort.memory.Region;
+import org.consort.memory.RegionListener;
+import org.consort.memory.RegionWatch;
 import org.consort.memory.Session;
-import org.consort.memory.Type;
-import org.consort.memory.Watch;
-import org.consort.memory.WatchListener;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -87,7 +87,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
         try {
             region.setLong(64, number);
             region.setLong(FAR, number);
-            Reply<Long> reply = region.getAndAdd(Type.LONG, 0, 1L).join();
+            Reply<Long> reply = region.getAndAdd(NumberType.LONG, 0, 1L).join();
             if (reply.isDone()) {
                 added.incrementAndGet();
                 return true;
@@ -142,7 +142,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
                 Collection<ServiceReference<Memory>> found = context.getServiceReferences(Memory.class, FILTER);
                 if (!found.isEmpty()) {
                     Memory there = context.getService(found.iterator().next());
-                    there.watch(Watch.of(REGION, 0, 8), listener);
+                    there.watch(RegionWatch.of(REGION, 0, 8), listener);
                     memory = there;
                 }
             } catch (InvalidSyntaxException | RuntimeException e) {
@@ -178,14 +178,14 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
     }
 
     /** Counts what it hears: each value is one more than that before. */
-    private static final class RecordingListener implements WatchListener {
+    private static final class RecordingListener implements RegionListener {
         private final AtomicLong heard = new AtomicLong();
         private final AtomicLong missed = new AtomicLong();
         private final AtomicLong disordered = new AtomicLong();
         private long last;
 
         @Override
-        public void changed(long index, List<Change> changes) {
+        public void changed(long index, List<MemoryEvent> changes) {
             long value = changes.get(0).bytes().getLong(0);
             disordered.addAndGet(last > 0 && value != last + 1 ? 1 : 0);
             last = value;

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.consort.Group;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.control.Change;
 import org.consort.control.Conclusion;
 import org.consort.control.Control;
@@ -113,14 +113,14 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
             return now;
         }
         LogLines lines = new LogLines();
-        Control control = group.abstraction(Control.class);
+        Control control = group.get(Control.class);
         control.register("lines", lines);
         GroupHandle next = new GroupHandle(group, control, lines);
         handle = next;
         return next;
     }
 
-    private static String change(Group group, Stack stack) {
+    private static String change(Group group, ProtocolStack stack) {
         try {
             return group.changeStack(stack).get().toString();
         } catch (InterruptedException | ExecutionException e) {
@@ -153,7 +153,7 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
         all.put("busy", String.valueOf(rejected.getOrDefault("busy", new AtomicInteger())));
         if (now != null && command.startsWith("stack ")) {
             String[] words = command.split(" ");
-            Stack wanted = new Stack(words[1], words[2], Map.of());
+            ProtocolStack wanted = new ProtocolStack(words[1], words[2], Map.of());
             all.put("outcome", change(now.group(), words.length > 3 ? wanted.secured(words[3]) : wanted));
         }
         if (now != null) {
@@ -169,7 +169,7 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
                                     .count() + "");
             all.put("adopted", String.valueOf(now.lines().adopted()));
             all.put("state", now.group().state().name());
-            all.put("why", now.group().why());
+            all.put("why", now.group().stateDetail());
             all.put("self", now.group().self().toString());
             all.put("epoch", String.valueOf(now.group().epoch()));
             all.putAll(now.group().statistics());

@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.consort.database.Database;
-import org.consort.database.Event;
-import org.consort.database.Range;
+import org.consort.database.KeyRange;
 import org.consort.database.Row;
+import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.scheduler.Job;
@@ -42,8 +42,8 @@ public final class SchedulerLoad implements BundleActivator, WatchListener, Func
     public void stop(BundleContext bundles) {}
 
     @Override
-    public void changed(long revision, List<Event> events) {
-        for (Event event : events) {
+    public void changed(long revision, List<RowEvent> events) {
+        for (RowEvent event : events) {
             String id = event.key().toString();
             String text = event.row().map(Row::text).orElse("state=forgotten");
             String before = ends.get(id);
@@ -68,7 +68,7 @@ public final class SchedulerLoad implements BundleActivator, WatchListener, Func
     public Map<String, String> apply(String command) {
         Map<String, String> answer = new TreeMap<>();
         if (command.equals("watch")) {
-            service(Database.class).watch(Watch.from(1, "scheduler.jobs", Range.all()), this);
+            service(Database.class).watch(Watch.from(1, "scheduler.jobs", KeyRange.all()), this);
         } else if (command.equals("jobs")) {
             for (Job job : service(Scheduler.class).jobs().join()) {
                 answer.put(

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
 import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +33,7 @@ public abstract class AbstractionContract {
     private static final int FIRST_INDEX = 2;
 
     /** Makes the machines to be tested. */
-    protected abstract AbstractionFactory factory();
+    protected abstract ModelFactory factory();
 
     /** Generates the payload of an entry that a member of this model could have submitted. */
     protected abstract ByteBuffer payload(SeededRandom random);

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.spi.Slab;
-import org.consort.spi.abstraction.Entry;
+import org.consort.spi.model.Entry;
 
 /**
  * An entry that a test puts into its own log, in epoch 1.

@@ -10,14 +10,14 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 
 /**
  * The context of a machine under test. Everything that the machine asks for waits in a queue until the test runs it, in any order that the test
  * chooses. Its submissions have no outcome until the incarnation ends, and its answers are dropped, unless a test overrides that. One thread.
  */
-public class RecordingContext implements Context {
+public class RecordingContext implements StateMachineContext {
 
     private final Group group;
     private final List<Runnable> work = new ArrayList<>();
@@ -124,7 +124,7 @@ public class RecordingContext implements Context {
             readers.add(then);
             tasks.add(() -> {
                 readers.remove(then);
-                then.accept(new Outcome.Acknowledged(new Receipt(1, 0), Abstraction.NOTHING));
+                then.accept(new Outcome.Acknowledged(new Receipt(1, 0), StateMachine.NOTHING));
             });
         }
     }

@@ -10,8 +10,8 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.ProtocolStack;
 import org.consort.Registration;
-import org.consort.Stack;
 import org.consort.StackOutcome;
 import org.consort.View;
 
@@ -51,7 +51,7 @@ public final class StubGroup implements Group {
     }
 
     @Override
-    public String why() {
+    public String stateDetail() {
         return "";
     }
 
@@ -66,12 +66,12 @@ public final class StubGroup implements Group {
     }
 
     @Override
-    public Stack stack() {
-        return Stack.of("contract");
+    public ProtocolStack stack() {
+        return ProtocolStack.of("contract");
     }
 
     @Override
-    public CompletableFuture<StackOutcome> changeStack(Stack stack) {
+    public CompletableFuture<StackOutcome> changeStack(ProtocolStack stack) {
         return CompletableFuture.completedFuture(new StackOutcome.Refused("a group in which nothing happens"));
     }
 
@@ -96,7 +96,7 @@ public final class StubGroup implements Group {
     }
 
     @Override
-    public CompletableFuture<StackOutcome> changeStack(Stack stack, Force force) {
+    public CompletableFuture<StackOutcome> changeStack(ProtocolStack stack, Force force) {
         return changeStack(stack);
     }
 
@@ -106,7 +106,7 @@ public final class StubGroup implements Group {
     }
 
     @Override
-    public <T> T abstraction(Class<T> type) {
+    public <T> T get(Class<T> type) {
         return type.cast(api.get());
     }
 

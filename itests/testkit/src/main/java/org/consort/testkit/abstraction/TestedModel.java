@@ -14,11 +14,11 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
 import org.consort.testkit.sim.SlabLedger;
 
 /** One model under test and the machine of its current incarnation. The test calls it instead of a host. */
@@ -27,7 +27,7 @@ final class TestedModel {
     static final View VIEW = view(1, 1, 2);
 
     /** One incarnation: what its machine asked for, and the machine. */
-    private record Incarnation(RecordingContext context, Abstraction machine) {}
+    private record Incarnation(RecordingContext context, StateMachine machine) {}
 
     private final SlabLedger slabs = new SlabLedger();
     private final StubGroup group = new StubGroup(this::self, () -> VIEW, this::api);
@@ -36,7 +36,7 @@ final class TestedModel {
     private int incarnations;
 
     /** Makes a model that has no machine yet. */
-    TestedModel(AbstractionFactory factory, Map<String, String> settings) {
+    TestedModel(ModelFactory factory, Map<String, String> settings) {
         model = factory.create(new Settings("contract", settings), group);
     }
 
@@ -73,7 +73,7 @@ final class TestedModel {
         return context;
     }
 
-    Abstraction machine() {
+    StateMachine machine() {
         return incarnation.orElseThrow().machine();
     }
 

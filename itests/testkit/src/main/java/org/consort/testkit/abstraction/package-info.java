@@ -1,5 +1,5 @@
 /**
- * The contract of {@link org.consort.spi.abstraction.Abstraction} as tests: extend
+ * The contract of {@link org.consort.spi.model.StateMachine} as tests: extend
  * {@link org.consort.testkit.abstraction.AbstractionContract}, say which factory and which payloads, and run it with JUnit.
  */
 @Export

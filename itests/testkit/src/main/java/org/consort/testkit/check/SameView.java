@@ -21,7 +21,7 @@ public final class SameView implements Property {
             }
             for (Event.Delivered d : segment.deliveries()) {
                 ViewSegment other = where.putIfAbsent(d.tag(), segment);
-                if (d.tag().level() != Delivery.BROADCAST
+                if (d.tag().level() != Delivery.BEST_EFFORT
                         && other != null
                         && !other.id().equals(segment.id())) {
                     return Optional.of(d.tag() + " came in view " + name(other) + " at " + other.at() + " but in view "

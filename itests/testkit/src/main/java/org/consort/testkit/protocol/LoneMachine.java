@@ -11,17 +11,17 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.testkit.sim.SentFrame;
 import org.consort.testkit.sim.SlabLedger;
 
 /** One machine alone: the other members of its view are silent. Each block's first 8 bytes are its number. */
-final class LoneMachine implements Sink {
+final class LoneMachine implements ProtocolContext {
 
     private static final long MILLI = 1_000_000;
 
@@ -50,7 +50,7 @@ final class LoneMachine implements Sink {
         machine = factory.create(new Settings("protocol", Map.of()), peer(0), this);
         List<Block> blocks = new ArrayList<>();
         pending.forEach(level -> blocks.add(block(30, level)));
-        machine.start(new Handover(1, view, 2, blocks), now);
+        machine.start(new EpochStart(1, view, 2, blocks), now);
         blocks.forEach(block -> block.slab().release());
         machine.burstEnd(now);
     }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consort.Delivery;
 import org.consort.spi.Settings;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
@@ -136,7 +136,7 @@ abstract class MachineClauses extends ProtocolSuite {
     @Test
     protected void what_is_behind_the_end_of_the_epoch_is_handed_over() {
         LoneMachine lone =
-                new LoneMachine(factory(), 1, List.of(Delivery.ATOMIC, Delivery.BROADCAST, Delivery.ATOMIC), 1);
+                new LoneMachine(factory(), 1, List.of(Delivery.ATOMIC, Delivery.BEST_EFFORT, Delivery.ATOMIC), 1);
         lone.runUntilDelivered(1);
         lone.run(100);
         assertEquals(List.of(1L), lone.deliveredNumbers());
@@ -151,7 +151,7 @@ abstract class MachineClauses extends ProtocolSuite {
     @Test
     protected void a_broadcast_block_is_delivered_at_its_origin_before_it_can_be_handed_over() {
         LoneMachine lone = new LoneMachine(factory(), 2);
-        lone.submit(50, Delivery.BROADCAST);
+        lone.submit(50, Delivery.BEST_EFFORT);
         lone.machine().stop().forEach(block -> block.slab().release());
         assertEquals(List.of(1L), lone.deliveredNumbers());
         lone.close();
@@ -159,7 +159,7 @@ abstract class MachineClauses extends ProtocolSuite {
 
     @Test
     protected void a_broadcast_block_that_was_handed_over_is_not_delivered_at_its_origin_again() {
-        LoneMachine lone = new LoneMachine(factory(), 1, List.of(Delivery.BROADCAST, Delivery.ATOMIC));
+        LoneMachine lone = new LoneMachine(factory(), 1, List.of(Delivery.BEST_EFFORT, Delivery.ATOMIC));
         lone.runUntilDelivered(1);
         lone.run(500);
         assertEquals(List.of(2L), lone.deliveredNumbers());
@@ -213,7 +213,7 @@ abstract class MachineClauses extends ProtocolSuite {
         boolean refused = false;
         try {
             lone.machine().frame(lone.peer(1), org.consort.spi.Slab.of(ByteBuffer.allocate(4)), 4, 0, 1);
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             refused = true;
         }
         assertTrue(refused);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.consort.View;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 
 /** Injects faults into a {@link ClusterSim}. */
 final class ClusterFaultInjector {
@@ -61,14 +61,14 @@ final class ClusterFaultInjector {
     }
 
     private static void prove(SimNode to, SimNode dead) {
-        to.process().channels().forEach(channel -> channel.prove(dead.self(), Evidence.PORT_CLOSED));
+        to.process().channels().forEach(channel -> channel.prove(dead.self(), CrashEvidence.PORT_CLOSED));
     }
 
     /** Closes a port that neither node uses. On a transport that one of them is about to move to, it would be false evidence. */
     private void proveStale(SimNode to, SimNode dead) {
         to.process().channels().forEach(channel -> {
             if (hasNoBusiness(to, channel.path()) && hasNoBusiness(dead, channel.path())) {
-                channel.prove(dead.self(), Evidence.PORT_CLOSED);
+                channel.prove(dead.self(), CrashEvidence.PORT_CLOSED);
             }
         });
     }

@@ -22,7 +22,7 @@ import org.consort.MemberId;
 import org.consort.NodeSettings;
 import org.consort.View;
 import org.consort.host.ConsortNode;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.AcknowledgedSurvives;
 import org.consort.testkit.check.Event;
@@ -65,7 +65,7 @@ public final class ClusterSim {
      */
     public record Plan(
             List<ProtocolFactory> protocols,
-            Collection<AbstractionFactory> abstractions,
+            Collection<ModelFactory> abstractions,
             Map<String, String> settings,
             Optional<SurvivalPolicy> survival,
             boolean durable,
@@ -83,7 +83,7 @@ public final class ClusterSim {
         /** Nodes with one transport. */
         public Plan(
                 List<ProtocolFactory> protocols,
-                Collection<AbstractionFactory> abstractions,
+                Collection<ModelFactory> abstractions,
                 Map<String, String> settings,
                 Optional<SurvivalPolicy> survival,
                 boolean durable) {
@@ -111,24 +111,21 @@ public final class ClusterSim {
 
         /** Nodes of a group that continues down to the last member whose death is known. */
         public Plan(
-                List<ProtocolFactory> protocols,
-                Collection<AbstractionFactory> abstractions,
-                Map<String, String> settings) {
+                List<ProtocolFactory> protocols, Collection<ModelFactory> abstractions, Map<String, String> settings) {
             this(protocols, abstractions, settings, Optional.empty());
         }
 
         /** Nodes of a group without logs on disk. */
         public Plan(
                 List<ProtocolFactory> protocols,
-                Collection<AbstractionFactory> abstractions,
+                Collection<ModelFactory> abstractions,
                 Map<String, String> settings,
                 Optional<SurvivalPolicy> survival) {
             this(protocols, abstractions, settings, survival, false);
         }
 
         /** Such nodes with one protocol. */
-        public Plan(
-                ProtocolFactory protocol, Collection<AbstractionFactory> abstractions, Map<String, String> settings) {
+        public Plan(ProtocolFactory protocol, Collection<ModelFactory> abstractions, Map<String, String> settings) {
             this(List.of(protocol), abstractions, settings);
         }
 

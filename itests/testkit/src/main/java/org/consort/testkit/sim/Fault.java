@@ -1,7 +1,7 @@
 package org.consort.testkit.sim;
 
 import java.util.Set;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 
 /** Something that goes wrong, or that somebody wants, at a time of a run. Processes go by the names of their nodes. */
 public sealed interface Fault {
@@ -69,10 +69,10 @@ public sealed interface Fault {
     record Join(String who) implements Fault {}
 
     /** A node proposes another stack to the group. Bare machines ignore it. */
-    record Restack(String who, Stack stack) implements Fault {}
+    record Restack(String who, ProtocolStack stack) implements Fault {}
 
     /** An operator forces the group to continue with another stack, as far as this node reaches. Bare machines ignore it. */
-    record Force(String who, Stack stack, org.consort.Force how) implements Fault {}
+    record Force(String who, ProtocolStack stack, org.consort.Force how) implements Fault {}
     /**
      * All processes die at once, and start again one after the other.
      *

@@ -98,7 +98,7 @@ final class LivenessCheck {
     static boolean isPromised(History history) {
         return history.all(Event.Settled.class).stream()
                 .anyMatch(settled -> settled.outcome() instanceof Outcome.Acknowledged
-                        && settled.tag().level() != Delivery.BROADCAST);
+                        && settled.tag().level() != Delivery.BEST_EFFORT);
     }
 
     private static List<SurvivalPolicy.Left> left(List<SimNode> alive) {

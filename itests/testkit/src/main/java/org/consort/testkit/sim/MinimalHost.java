@@ -14,18 +14,18 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
 /** One incarnation of a process in a {@link ProtocolSim}: as much of a host as a bare protocol machine needs. */
-final class MinimalHost implements Sink, SimEndpoint {
+final class MinimalHost implements ProtocolContext, SimEndpoint {
 
     private static final int HEADER = Integer.BYTES;
     private static final int OWN_BYTES = 5;
@@ -136,7 +136,7 @@ final class MinimalHost implements Sink, SimEndpoint {
         remember(start.view());
         sim.history().add(new Event.Adopted(id, start.view().index(), state));
         sim.history().add(new Event.Began(id, start.view()));
-        call("start", () -> machine.start(new Handover(epoch, start.view(), nextIndex, List.of()), now()));
+        call("start", () -> machine.start(new EpochStart(epoch, start.view(), nextIndex, List.of()), now()));
         sim.network().forEachUp(id, peer -> call("linkUp", () -> machine.linkUp(peer, now())));
         detector.begin();
         submitter.begin();
@@ -278,7 +278,7 @@ final class MinimalHost implements Sink, SimEndpoint {
         call("forged frame", () -> {
             try {
                 machine.frame(from, slab, 0, length, now());
-            } catch (BadFrame e) {
+            } catch (BadFrameException e) {
                 sim.trace(() -> id + " refused a forged frame: " + e.getMessage());
             }
         });

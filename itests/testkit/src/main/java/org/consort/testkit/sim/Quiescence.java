@@ -84,7 +84,7 @@ final class Quiescence {
                     .append(node.open());
             all.append(node.isActive() ? " " + node.recorder().standing() : "")
                     .append(" \"")
-                    .append(group.why());
+                    .append(group.stateDetail());
             all.append("\"; ");
         }
         return all.toString();

@@ -11,20 +11,20 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Model;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
 /** The model by which a {@link ClusterSim} sees the log: its state is a digest of all entries, and it records what happens. */
-final class RecordingModel implements Abstraction {
+final class RecordingModel implements StateMachine {
 
     /** Makes the recording models of a simulation. */
-    record Factory(ClusterSim sim) implements AbstractionFactory {
+    record Factory(ClusterSim sim) implements ModelFactory {
         @Override
         public String name() {
             return "recorder";
@@ -60,7 +60,7 @@ final class RecordingModel implements Abstraction {
         }
 
         @Override
-        public Abstraction machine(Context context) {
+        public StateMachine machine(StateMachineContext context) {
             RecordingModel next = new RecordingModel(sim, context);
             now = Optional.of(next);
             return next;
@@ -68,20 +68,20 @@ final class RecordingModel implements Abstraction {
     }
 
     private final ClusterSim sim;
-    private final Context context;
+    private final StateMachineContext context;
     private final MemberId self;
     private Optional<View> view = Optional.empty();
     private long lastIndex;
     private long state = 1;
     private long entries;
 
-    private RecordingModel(ClusterSim sim, Context context) {
+    private RecordingModel(ClusterSim sim, StateMachineContext context) {
         this.sim = sim;
         this.context = context;
         this.self = context.group().self();
     }
 
-    Context context() {
+    StateMachineContext context() {
         return context;
     }
 

@@ -35,7 +35,7 @@ public record Schedule(
      * @param millis how long the load lasts
      * @param gapMicros the average time between two submissions of one node
      * @param bytes size of the largest payload
-     * @param atomicShare share of level ATOMIC; the rest is BROADCAST and RELIABLE
+     * @param atomicShare share of level ATOMIC; the rest is BEST_EFFORT and RELIABLE
      * @param readGapMicros the average time between two reads of one node; 0 if it does not read
      */
     public record Load(long millis, long gapMicros, int bytes, double atomicShare, long readGapMicros) {

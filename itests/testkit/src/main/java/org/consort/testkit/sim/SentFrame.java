@@ -2,7 +2,7 @@ package org.consort.testkit.sim;
 
 import java.nio.ByteBuffer;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 
 /** A frame of a protocol as a link takes it. */
 public final class SentFrame {
@@ -16,9 +16,9 @@ public final class SentFrame {
      *     into one frame works only until there is load
      */
     public static ByteBuffer bytes(Frame frame) {
-        if (frame.length() > Sink.FRAME_LIMIT_BYTES) {
+        if (frame.length() > ProtocolContext.FRAME_LIMIT_BYTES) {
             throw new IllegalArgumentException(
-                    "a frame of " + frame.length() + " bytes; the limit is " + Sink.FRAME_LIMIT_BYTES);
+                    "a frame of " + frame.length() + " bytes; the limit is " + ProtocolContext.FRAME_LIMIT_BYTES);
         }
         ByteBuffer bytes = ByteBuffer.allocate(frame.length());
         frame.writeTo(bytes);

@@ -12,9 +12,9 @@ import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelHandler.Refusal;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /** One group's use of a {@link SimTransport}. */
 final class SimChannel implements Channel, GroupThread, SimEndpoint {
@@ -160,7 +160,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     }
 
     @Override
-    public Optional<Guard> guard() {
+    public Optional<LinkAuthenticator> guard() {
         return request.guard();
     }
 
@@ -198,7 +198,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         if (link.stood && closed || replaced && !link.succeeded) {
             link.stood = false;
             link.succeeded = replaced;
-            prove(peer, closed ? Evidence.PORT_CLOSED : Evidence.NEW_INCARNATION);
+            prove(peer, closed ? CrashEvidence.PORT_CLOSED : CrashEvidence.NEW_INCARNATION);
         }
         if (!link.complained) {
             link.complained = true;
@@ -208,7 +208,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     }
 
     /** Tells the handler that a member is proven dead; as a fault, also when it is alive. */
-    void prove(MemberId peer, Evidence evidence) {
+    void prove(MemberId peer, CrashEvidence evidence) {
         post(() -> {
             context.trace.add(context.clock.nowNanos(), () -> id() + " has evidence of " + peer + ": " + evidence);
             handler.crashed(peer, evidence);

@@ -2,7 +2,7 @@ package org.consort.testkit.sim;
 
 import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /** A process as the network sees it. Calls are made on its {@link SimThread}. */
 interface SimEndpoint {
@@ -17,7 +17,7 @@ interface SimEndpoint {
     }
 
     /** Proves who is at the other end of a link. */
-    default Optional<Guard> guard() {
+    default Optional<LinkAuthenticator> guard() {
         return Optional.empty();
     }
 

@@ -2,28 +2,28 @@ package org.consort.testkit.sim;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /** The handshake of a link between two guarded ends, done at once: the time that it takes on the wire is in the link's own delays. */
-record SimHandshake(Guard.Dialled dialled, Guard.Accepted accepted) {
+record SimHandshake(LinkAuthenticator.Dialled dialled, LinkAuthenticator.Accepted accepted) {
 
     /**
      * Both ends prove themselves, as a transport has them do.
      *
      * @return nothing to prove if neither is guarded
-     * @throws Guard.Denied if one does not believe the other
+     * @throws LinkAuthenticator.Denied if one does not believe the other
      */
-    static Optional<SimHandshake> of(SimEndpoint from, SimEndpoint to) throws Guard.Denied {
+    static Optional<SimHandshake> of(SimEndpoint from, SimEndpoint to) throws LinkAuthenticator.Denied {
         if (from.guard().isEmpty() && to.guard().isEmpty()) {
             return Optional.empty();
         }
         if (from.guard().isEmpty() || to.guard().isEmpty()) {
-            throw new Guard.Denied("one end is guarded, the other is not");
+            throw new LinkAuthenticator.Denied("one end is guarded, the other is not");
         }
         byte[] hello = (from.id() + " " + to.id()).getBytes(StandardCharsets.UTF_8);
         byte[] answer = to.id().toString().getBytes(StandardCharsets.UTF_8);
-        Guard.Dialled dialled = from.guard().get().dial();
-        Guard.Accepted accepted = to.guard().get().accept(dialled.opening());
+        LinkAuthenticator.Dialled dialled = from.guard().get().dial();
+        LinkAuthenticator.Accepted accepted = to.guard().get().accept(dialled.opening());
         accepted.proven(from.id(), hello, dialled.proof(hello, accepted.challenge()));
         dialled.confirmed(to.id(), answer, accepted.confirmation(answer));
         return Optional.of(new SimHandshake(dialled, accepted));

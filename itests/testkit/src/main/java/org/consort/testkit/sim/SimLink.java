@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel.Offer;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 
 /**
  * A one-way link between two processes: frames arrive whole and in order, or the link breaks and loses those that have
@@ -159,7 +159,7 @@ final class SimLink {
         if (attempt == attempts && wanted) {
             try {
                 shaken = SimHandshake.of(from, to);
-            } catch (Guard.Denied e) {
+            } catch (LinkAuthenticator.Denied e) {
                 redial(attempt);
                 return;
             }

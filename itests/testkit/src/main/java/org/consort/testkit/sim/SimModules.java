@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.host.ConsortNode;
 import org.consort.host.modules.ModuleRegistry;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
@@ -25,8 +25,8 @@ final class SimModules implements ModuleRegistry {
     private final SimProcess process;
     private final SeededRandom random;
     private final List<ProtocolFactory> protocols;
-    private final List<AbstractionFactory> models;
-    private final AbstractionFactory recorder;
+    private final List<ModelFactory> models;
+    private final ModelFactory recorder;
     private final Set<Object> updating = new HashSet<>();
     private final Map<String, Transport> transports = new TreeMap<>();
     private final long allOpenNanos;
@@ -45,7 +45,7 @@ final class SimModules implements ModuleRegistry {
                 late ? sim.context().clock.nowNanos() + random.between(1, LATEST_MILLIS) * VirtualClock.MILLI : 0;
     }
 
-    AbstractionFactory recorder() {
+    ModelFactory recorder() {
         return recorder;
     }
 
@@ -65,8 +65,8 @@ final class SimModules implements ModuleRegistry {
         return update::hurry;
     }
 
-    private ModuleUpdate<AbstractionFactory> model() {
-        List<AbstractionFactory> all = new ArrayList<>(models);
+    private ModuleUpdate<ModelFactory> model() {
+        List<ModelFactory> all = new ArrayList<>(models);
         all.add(recorder);
         return new ModuleUpdate<>(random.pick(all), back -> {}, gone -> {});
     }
@@ -175,7 +175,7 @@ final class SimModules implements ModuleRegistry {
     }
 
     @Override
-    public List<AbstractionFactory> abstractions() {
+    public List<ModelFactory> abstractions() {
         return List.copyOf(models);
     }
 

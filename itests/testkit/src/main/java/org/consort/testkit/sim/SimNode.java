@@ -13,7 +13,7 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.NodeSettings;
 import org.consort.Outcome;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.ConsortNode;
 import org.consort.host.security.SecurityLevel;
@@ -67,7 +67,7 @@ final class SimNode {
     }
 
     RecordingModel recorder() {
-        return group.abstraction(RecordingModel.NodeModel.class).now();
+        return group.get(RecordingModel.NodeModel.class).now();
     }
 
     boolean isActive() {
@@ -88,7 +88,7 @@ final class SimNode {
     }
 
     /** Proposes another stack; like a submission, the proposal must have an outcome in the end. */
-    void restack(Stack stack) {
+    void restack(ProtocolStack stack) {
         if (!isActive()) {
             return;
         }
@@ -104,7 +104,7 @@ final class SimNode {
     }
 
     /** Forces another stack. */
-    void force(Stack stack, org.consort.Force how) {
+    void force(ProtocolStack stack, org.consort.Force how) {
         open++;
         process.simThread(() -> {})
                 .post(() -> group.changeStack(stack, how).thenAccept(outcome -> {
@@ -126,7 +126,7 @@ final class SimNode {
     }
 
     /** The path that a change to this stack would lead to; empty if it names neither a transport nor a level. */
-    private String pathOf(Stack stack) {
+    private String pathOf(ProtocolStack stack) {
         if (stack.transport().isEmpty() && stack.security().isEmpty()) {
             return "";
         }
@@ -154,13 +154,13 @@ final class SimNode {
             Event.How how = leaving && out ? Event.How.LEFT : Event.How.EXCLUDED;
             sim.end(known, how, lastMembers());
             if (out
-                    && (group.why().contains("is damaged at byte")
-                            || group.why().contains("must not be copied"))
+                    && (group.stateDetail().contains("is damaged at byte")
+                            || group.stateDetail().contains("must not be copied"))
                     && sim.disk(process.name()).isSpoilt()) {
                 sim.operatorWipes(this);
             } else if (out && !leaving) {
                 // An incarnation that ends like this has failed: whatever the cause, the others must not hide it.
-                sim.fail(known + " is out of the group permanently: " + group.why());
+                sim.fail(known + " is out of the group permanently: " + group.stateDetail());
             }
             known = group.self();
         }
@@ -238,7 +238,7 @@ final class SimNode {
         Schedule.Load load = sim.schedule().load();
         Delivery level = random.chance(load.atomicShare())
                 ? Delivery.ATOMIC
-                : random.chance(0.5) ? Delivery.RELIABLE : Delivery.BROADCAST;
+                : random.chance(0.5) ? Delivery.RELIABLE : Delivery.BEST_EFFORT;
         MemberId origin = group.self();
         long number = numbers.computeIfAbsent(origin, o -> new EnumMap<>(Delivery.class))
                 .merge(level, 1L, Long::sum);

@@ -122,6 +122,6 @@ final class SimSubmitter {
         if (random.chance(load.atomicShare())) {
             return Delivery.ATOMIC;
         }
-        return random.chance(0.5) ? Delivery.RELIABLE : Delivery.BROADCAST;
+        return random.chance(0.5) ? Delivery.RELIABLE : Delivery.BEST_EFFORT;
     }
 }

@@ -11,7 +11,7 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 
 /** A handler that records its calls. Called on its channel's thread; the records can be read from any thread. */
 public class RecordingHandler implements ChannelHandler {
@@ -147,7 +147,7 @@ public class RecordingHandler implements ChannelHandler {
     }
 
     @Override
-    public void crashed(MemberId peer, Evidence evidence) {
+    public void crashed(MemberId peer, CrashEvidence evidence) {
         told("crashed " + peer + " " + evidence);
     }
 

@@ -11,7 +11,7 @@ import org.consort.host.wire.ModuleVersion;
 import org.consort.host.wire.RecoveryAnnouncement;
 import org.consort.host.wire.StackEntry;
 import org.consort.host.wire.ViewCodec;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /** The first byte chooses the decoder for the others. Each input is decoded, or is refused as a bad frame. */
@@ -37,7 +37,7 @@ public final class HostFrames {
         byte[] rest = java.util.Arrays.copyOfRange(bytes, 1, bytes.length);
         try {
             READERS.get((bytes[0] & 0xff) % READERS.size()).accept(rest);
-        } catch (BadFrame expected) {
+        } catch (BadFrameException expected) {
             if (String.valueOf(expected.getMessage()).isEmpty()) {
                 throw new IllegalStateException("a bad frame without a reason", expected);
             }

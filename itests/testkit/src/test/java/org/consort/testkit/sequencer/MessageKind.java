@@ -1,6 +1,6 @@
 package org.consort.testkit.sequencer;
 
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 
 /** What a frame of a {@link Sequencer} is: its first byte. */
 enum MessageKind {
@@ -19,7 +19,7 @@ enum MessageKind {
 
     static MessageKind of(int code) {
         if (code < 0 || code >= values().length) {
-            throw new BadFrame("kind " + code);
+            throw new BadFrameException("kind " + code);
         }
         return values()[code];
     }

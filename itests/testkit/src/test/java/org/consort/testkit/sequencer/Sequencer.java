@@ -15,11 +15,11 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 
 /**
  * The oldest member numbers the blocks, every member acknowledges them, and a block that all members hold is delivered.
@@ -33,7 +33,7 @@ final class Sequencer implements Protocol {
 
     final Bug bug;
     final MemberId self;
-    final Sink sink;
+    final ProtocolContext sink;
     private final ViewChange change = new ViewChange(this);
     private final ArrayDeque<Block> own = new ArrayDeque<>();
     private final Map<Integer, Long> numbered = new HashMap<>();
@@ -47,7 +47,7 @@ final class Sequencer implements Protocol {
     private long resendAt;
     private boolean stopped;
 
-    Sequencer(Bug bug, MemberId self, Sink sink) {
+    Sequencer(Bug bug, MemberId self, ProtocolContext sink) {
         this.bug = bug;
         this.self = self;
         this.sink = sink;
@@ -71,7 +71,7 @@ final class Sequencer implements Protocol {
     }
 
     @Override
-    public void start(Handover handover, long now) {
+    public void start(EpochStart handover, long now) {
         installed = Optional.of(handover.view());
         nextIndex = handover.nextIndex();
         handover.pending().forEach(this::keep);
@@ -86,7 +86,7 @@ final class Sequencer implements Protocol {
     @Override
     public void submit(Block block) {
         keep(block);
-        if (block.level() == Delivery.BROADCAST) {
+        if (block.level() == Delivery.BEST_EFFORT) {
             sink.deliver(block, nextIndex - 1);
         }
     }
@@ -113,7 +113,7 @@ final class Sequencer implements Protocol {
                 change.otherView(from, line, number, kind);
             }
         } catch (BufferUnderflowException e) {
-            throw new BadFrame("too short");
+            throw new BadFrameException("too short");
         }
     }
 
@@ -229,7 +229,7 @@ final class Sequencer implements Protocol {
             nextIndex++;
         }
         boolean isMine = ordinal() == item.origin();
-        if (!isMine || item.level() != Delivery.BROADCAST) {
+        if (!isMine || item.level() != Delivery.BEST_EFFORT) {
             sink.deliver(block, item.indexes() == 0 ? nextIndex - 1 : nextIndex);
         }
         nextIndex += item.indexes();

@@ -5,8 +5,8 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 
 /** Makes sequencers, right or wrong. */
 public record SequencerFactory(Bug bug) implements ProtocolFactory {
@@ -22,7 +22,7 @@ public record SequencerFactory(Bug bug) implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, Sink sink) {
+    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
         return new Sequencer(bug, self, sink);
     }
 }

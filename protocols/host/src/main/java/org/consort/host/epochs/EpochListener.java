@@ -9,7 +9,7 @@ import org.consort.host.storage.EpochLog;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 
@@ -27,21 +27,21 @@ public interface EpochListener {
     /** This member was excluded from the group. */
     void excluded(String why);
 
-    /** See {@link Sink#stalled}. */
+    /** See {@link ProtocolContext#stalled}. */
     void stalled(String why);
 
-    /** See {@link Sink#collected}. */
+    /** See {@link ProtocolContext#collected}. */
     void collected(Tally tally);
 
-    /** See {@link Sink#readable}; of the current epoch. */
+    /** See {@link ProtocolContext#readable}; of the current epoch. */
     void readable(long token);
 
-    /** See {@link Sink#leavesOut}. */
+    /** See {@link ProtocolContext#leavesOut}. */
     default boolean leavesOut(Collection<MemberId> members) {
         return true;
     }
 
-    /** See {@link Sink#complain}. */
+    /** See {@link ProtocolContext#complain}. */
     void complain(MemberId peer, String why);
 
     /**

@@ -15,10 +15,10 @@ import org.consort.host.storage.EpochLog;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Epochs {
 
     /** One machine and its epoch. */
-    private final class Epoch implements Sink {
+    private final class Epoch implements ProtocolContext {
         final long number;
         final List<Block> deliveredTooLate = new ArrayList<>();
         final int ownOrdinal;
@@ -155,13 +155,13 @@ public final class Epochs {
     }
 
     /** Starts this member's first machine. */
-    public void begin(ResolvedStack stack, Handover handover, long nowNanos) {
+    public void begin(ResolvedStack stack, EpochStart handover, long nowNanos) {
         Epoch first = make(stack, handover.epoch(), handover.view());
         current = first;
         start(first, handover, false, nowNanos);
     }
 
-    private void start(Epoch epoch, Handover handover, boolean continues, long nowNanos) {
+    private void start(Epoch epoch, EpochStart handover, boolean continues, long nowNanos) {
         epoch.epochLog = listener.keeps(epoch.stack, epoch.machine(), continues).orElse(null);
         epoch.machine().start(handover, nowNanos);
     }
@@ -220,14 +220,14 @@ public final class Epochs {
         Epoch next = prepared != null ? prepared : make(stack, old.number + 1, view);
         prepared = null;
         current = next;
-        start(next, new Handover(next.number, view, lastIndex + 1, pending, false), old.epochLog != null, nowNanos);
+        start(next, new EpochStart(next.number, view, lastIndex + 1, pending, false), old.epochLog != null, nowNanos);
         pending.forEach(block -> block.slab().release());
     }
 
     /** Creates the machine of the current epoch only now: it starts with the handover that its stand-in got. */
     public void resume(ResolvedStack stack, View view, long nowNanos) {
         Epoch standing = current();
-        Handover handover = ((ProtocolStandIn.Machine) standing.machine()).handOver();
+        EpochStart handover = ((ProtocolStandIn.Machine) standing.machine()).handOver();
         Epoch made = make(stack, standing.number, view);
         current = made;
         start(made, handover, retired.stream().anyMatch(old -> old.epochLog != null), nowNanos);

@@ -1,6 +1,6 @@
 package org.consort.host.epochs;
 
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.host.network.NetworkPath;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -9,7 +9,7 @@ import org.consort.spi.protocol.ProtocolFactory;
 public record ResolvedStack(ProtocolFactory factory, Settings settings, NetworkPath path) {
 
     /** How the log names it, if the group runs on this transport. */
-    public Stack over(String transport) {
-        return new Stack(factory.type(), transport, settings.values());
+    public ProtocolStack over(String transport) {
+        return new ProtocolStack(factory.type(), transport, settings.values());
     }
 }

@@ -2,12 +2,12 @@ package org.consort.host.epochs;
 
 import java.util.List;
 import java.util.Optional;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.modules.GroupModules;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
-import org.consort.spi.Nearest;
+import org.consort.spi.NameSuggestions;
 import org.consort.spi.Settings;
 
 /** Checks whether a group could run on a stack at this node, with the protocols that are installed here. */
@@ -23,13 +23,13 @@ public final class StackValidator {
     }
 
     /** Resolves a stack, if its protocol is installed here. */
-    public Optional<ResolvedStack> stack(Stack of, NetworkPath path) {
+    public Optional<ResolvedStack> stack(ProtocolStack of, NetworkPath path) {
         return modules.protocol(of.protocol())
                 .map(f -> new ResolvedStack(f, new Settings("protocol " + of.protocol(), of.settings()), path));
     }
 
     /** Why a group that runs on one stack in this view can't continue with another one at this node; empty if it can. */
-    public Optional<String> clash(Stack wanted, View view, ResolvedStack present) {
+    public Optional<String> clash(ProtocolStack wanted, View view, ResolvedStack present) {
         Optional<ResolvedStack> found = stack(wanted, present.path());
         if (found.isEmpty() || modules.isGivenUp(wanted.protocol())) {
             return Optional.of(lacks(wanted.protocol()));
@@ -55,10 +55,11 @@ public final class StackValidator {
 
     private String lacks(String protocol) {
         List<String> known = modules.protocolTypes();
-        boolean isMistyped = known.stream().anyMatch(type -> Nearest.distance(type, protocol) <= MISTYPED);
+        boolean isMistyped = known.stream().anyMatch(type -> NameSuggestions.distance(type, protocol) <= MISTYPED);
         return "it has no protocol '" + protocol + "', only " + known
                 + (isMistyped
-                        ? "; nearest known: '" + Nearest.to(protocol, known).get(0) + "'"
+                        ? "; nearest known: '"
+                                + NameSuggestions.to(protocol, known).get(0) + "'"
                         : ": install it there, and 'stack list' there shows when it is ready");
     }
 }

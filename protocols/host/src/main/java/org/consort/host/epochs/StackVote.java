@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.StackEntry;
@@ -31,7 +31,7 @@ public final class StackVote {
          *
          * @param endpoints the members' new addresses by ordinal; empty if they keep their addresses
          */
-        public record Change(long token, Stack stack, Map<Integer, String> endpoints) implements Decision {
+        public record Change(long token, ProtocolStack stack, Map<Integer, String> endpoints) implements Decision {
 
             /** The same view, with the addresses at which its members can be dialled now. */
             public View moved(View view) {
@@ -78,7 +78,7 @@ public final class StackVote {
      * @param by name of the member that proposes
      * @return the decision, if there is one at once
      */
-    public Optional<Decision> proposed(StackEntry.Proposal proposal, String by, Stack present) {
+    public Optional<Decision> proposed(StackEntry.Proposal proposal, String by, ProtocolStack present) {
         if (pending.isPresent()) {
             return refusal(proposal.token(), "a change to " + pending.get().stack() + " is under way; try again");
         }
@@ -169,7 +169,7 @@ public final class StackVote {
         if (in.getByte() != 0) {
             StackEntry entry = StackEntry.read(Reader.of(in.getBytes(1 << 20)));
             if (!(entry instanceof StackEntry.Proposal proposal)) {
-                throw new org.consort.spi.protocol.BadFrame("an answer where a proposal was expected");
+                throw new org.consort.spi.protocol.BadFrameException("an answer where a proposal was expected");
             }
             pending = Optional.of(proposal);
             origin = in.getText();

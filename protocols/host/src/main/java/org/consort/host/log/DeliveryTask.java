@@ -16,7 +16,7 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.host.runtime.Listeners;
 import org.consort.host.wire.Entries;
-import org.consort.spi.abstraction.Abstraction;
+import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
@@ -175,6 +175,6 @@ public final class DeliveryTask implements Runnable {
 
     private ByteBuffer result(int position) {
         ByteBuffer result = position < results.length ? results[position] : null;
-        return result == null ? Abstraction.NOTHING : result.asReadOnlyBuffer();
+        return result == null ? StateMachine.NOTHING : result.asReadOnlyBuffer();
     }
 }

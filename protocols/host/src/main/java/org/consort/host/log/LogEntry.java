@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.spi.Slab;
-import org.consort.spi.abstraction.Entry;
+import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** The single object through which models see all log entries, one after the other. */

@@ -6,7 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import org.consort.Receipt;
 import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -69,7 +69,7 @@ public final class SubmissionIds {
     /**
      * Replaces this table with one that is read.
      *
-     * @throws BadFrame if it is malformed
+     * @throws BadFrameException if it is malformed
      */
     public void read(Reader in) {
         old = ReceiptTable.read(in, remembered);

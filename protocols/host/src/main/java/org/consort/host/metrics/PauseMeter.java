@@ -2,7 +2,7 @@ package org.consort.host.metrics;
 
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +17,7 @@ public final class PauseMeter {
     private static final long LONG_NANOS = 1_000_000_000L;
 
     /** A change of the stack, and its position in the log. */
-    public record Change(long epoch, long index, Stack stack, Stack was) {}
+    public record Change(long epoch, long index, ProtocolStack stack, ProtocolStack was) {}
 
     private final String group;
     private final LongConsumer micros;

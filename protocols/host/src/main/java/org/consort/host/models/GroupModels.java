@@ -9,9 +9,9 @@ import java.util.function.BiFunction;
 import org.consort.Group;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Context;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 
 /**
  * A group's models as users hold them, for as long as they hold the group: incarnations of the member, and versions of models, come and go behind
@@ -30,9 +30,9 @@ public final class GroupModels {
      *
      * @throws IllegalArgumentException if a model refuses its settings
      */
-    public static GroupModels of(List<AbstractionFactory> factories, Settings settings, Group group) {
+    public static GroupModels of(List<ModelFactory> factories, Settings settings, Group group) {
         List<ModelSlot> slots = new ArrayList<>();
-        for (AbstractionFactory factory : factories) {
+        for (ModelFactory factory : factories) {
             slots.add(new ModelSlot(slots.size(), factory, settings.under(factory.name()), group));
         }
         return new GroupModels(slots);
@@ -65,7 +65,7 @@ public final class GroupModels {
     }
 
     /** The slot that has this version of a model now. */
-    public Optional<ModelSlot> slotOf(AbstractionFactory present) {
+    public Optional<ModelSlot> slotOf(ModelFactory present) {
         return slots.stream().filter(slot -> slot.isOf(present)).findFirst();
     }
 
@@ -83,11 +83,11 @@ public final class GroupModels {
     }
 
     /** Creates the state machines of one incarnation, in the state before any entry, with a stand-in for each missing model. Group's thread. */
-    public StateMachines machines(BiFunction<Integer, Integer, Context> contexts) {
+    public StateMachines machines(BiFunction<Integer, Integer, StateMachineContext> contexts) {
         List<StateMachines.Model> machines = new ArrayList<>();
         for (ModelSlot slot : slots) {
-            Context context = contexts.apply(slot.number(), slot.target());
-            Abstraction machine =
+            StateMachineContext context = contexts.apply(slot.number(), slot.target());
+            StateMachine machine =
                     slot.model().map(model -> model.machine(context)).orElseGet(() -> new ModelStandIn(() -> {}));
             machines.add(new StateMachines.Model(slot.name(), slot.target(), machine));
         }

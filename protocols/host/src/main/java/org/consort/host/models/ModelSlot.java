@@ -6,8 +6,8 @@ import org.consort.Outcome;
 import org.consort.host.wire.Entries;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
 
 /** The slot of one model in a group at this node. It stays while versions of the model come and go. Any thread. */
 public final class ModelSlot {
@@ -19,7 +19,7 @@ public final class ModelSlot {
     private final Group group;
     private WireVersion wireVersion;
     private final Optional<ModelProxy> proxy;
-    private Optional<AbstractionFactory> factory;
+    private Optional<ModelFactory> factory;
     private Optional<Model> model;
     private Object api;
 
@@ -28,7 +28,7 @@ public final class ModelSlot {
      *
      * @throws IllegalArgumentException if it refuses its settings
      */
-    ModelSlot(int number, AbstractionFactory factory, Settings settings, Group group) {
+    ModelSlot(int number, ModelFactory factory, Settings settings, Group group) {
         this.number = number;
         this.name = factory.name();
         this.type = factory.type();
@@ -79,7 +79,7 @@ public final class ModelSlot {
     }
 
     /** Whether another version can take over: users hold objects of this very type. */
-    public boolean suits(AbstractionFactory next) {
+    public boolean suits(ModelFactory next) {
         return next.name().equals(name) && next.type().equals(type);
     }
 
@@ -96,7 +96,7 @@ public final class ModelSlot {
      *
      * @throws IllegalArgumentException if it refuses the settings
      */
-    public synchronized void enter(AbstractionFactory next) {
+    public synchronized void enter(ModelFactory next) {
         Model made = next.create(settings, group);
         factory = Optional.of(next);
         model = Optional.of(made);

@@ -8,23 +8,23 @@ import org.consort.View;
 import org.consort.host.log.LogEntry;
 import org.consort.host.runtime.InvariantViolation;
 import org.consort.spi.Slab;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 
 /**
  * Stands in for a model's machine while its bundle is updated: buffers what the log has for the machine, within a limit, and passes
  * it to the next machine. Group's thread.
  */
-public final class ModelStandIn implements Abstraction {
+public final class ModelStandIn implements StateMachine {
 
     private static final long LIMIT_BYTES = 1L << 24;
     private static final int EVENT_BYTES = 128;
 
     /** Something that the log, or another member, has for the machine. */
     private interface Event {
-        void to(Abstraction machine);
+        void to(StateMachine machine);
     }
 
     private final Runnable overflow;
@@ -88,7 +88,7 @@ public final class ModelStandIn implements Abstraction {
     }
 
     /** Passes everything that was buffered to the machine, in order. */
-    public void replay(Abstraction machine) {
+    public void replay(StateMachine machine) {
         events.forEach(event -> event.to(machine));
         events.clear();
         bytes = 0;

@@ -3,7 +3,7 @@ package org.consort.host.models;
 import java.util.Arrays;
 import java.util.List;
 import org.consort.View;
-import org.consort.spi.abstraction.Abstraction;
+import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateMachines {
 
     /** One model. */
-    public record Model(String name, int target, Abstraction machine) {}
+    public record Model(String name, int target, StateMachine machine) {}
 
     private final int[] targets;
     private final Model[] byTarget;
@@ -41,7 +41,7 @@ public final class StateMachines {
     }
 
     /** Another machine serves this slot's model from now on. */
-    public void replace(int slot, Abstraction machine) {
+    public void replace(int slot, StateMachine machine) {
         Model before = byTarget[slot];
         byTarget[slot] = new Model(before.name(), before.target(), machine);
     }

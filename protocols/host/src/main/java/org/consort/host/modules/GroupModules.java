@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consort.host.network.ReplaceableTransport;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
@@ -51,5 +51,5 @@ public interface GroupModules {
     boolean isGivenUp(String type);
 
     /** The models that this group carries, sorted by name. They are handed over only once, when the group is created. */
-    List<AbstractionFactory> takeAbstractions();
+    List<ModelFactory> takeAbstractions();
 }

@@ -2,7 +2,7 @@ package org.consort.host.modules;
 
 import java.util.Collection;
 import java.util.List;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.TransportFactory;
 
@@ -16,7 +16,7 @@ import org.consort.spi.transport.TransportFactory;
 public record HostModules(
         Collection<? extends TransportFactory> transports,
         Collection<? extends ProtocolFactory> protocols,
-        Collection<? extends AbstractionFactory> abstractions) {
+        Collection<? extends ModelFactory> abstractions) {
 
     /** Copies the collections. */
     public HostModules {

@@ -4,8 +4,8 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 
 /** Stands in for a protocol that is not installed: a node without it can't join a group, and founds none. */
 public enum MissingProtocol implements ProtocolFactory {
@@ -24,7 +24,7 @@ public enum MissingProtocol implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, Sink sink) {
+    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
         throw new IllegalStateException("no protocol is installed");
     }
 }

@@ -3,7 +3,7 @@ package org.consort.host.modules;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
@@ -44,7 +44,7 @@ public interface ModuleRegistry {
     }
 
     /** The models installed now. */
-    List<AbstractionFactory> abstractions();
+    List<ModelFactory> abstractions();
 
     /** The node is closed: closes what belongs to it alone. */
     void close();

@@ -10,10 +10,10 @@ import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.WireVersion;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Sink;
 
 /**
  * Stands in for a protocol while its bundle is updated: a member may enter an epoch with it, and takes part in that epoch only when the
@@ -29,7 +29,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
     public void validate(Settings settings, View view) {}
 
     @Override
-    public Protocol create(Settings settings, MemberId self, Sink sink) {
+    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
         return new Machine();
     }
 
@@ -39,17 +39,17 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
      */
     public static final class Machine implements Protocol {
 
-        private Optional<Handover> kept = Optional.empty();
+        private Optional<EpochStart> kept = Optional.empty();
 
         /** What the next version starts with; its blocks are retained for the caller. */
-        public Handover handOver() {
-            Handover handover = kept.orElseThrow();
+        public EpochStart handOver() {
+            EpochStart handover = kept.orElseThrow();
             kept = Optional.empty();
             return handover;
         }
 
         @Override
-        public void start(Handover handover, long nowNanos) {
+        public void start(EpochStart handover, long nowNanos) {
             handover.pending().forEach(block -> block.slab().retain());
             kept = Optional.of(handover);
         }
@@ -98,7 +98,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
 
         @Override
         public List<Block> stop() {
-            List<Block> pending = kept.map(Handover::pending).orElse(List.of());
+            List<Block> pending = kept.map(EpochStart::pending).orElse(List.of());
             kept = Optional.empty();
             return pending;
         }

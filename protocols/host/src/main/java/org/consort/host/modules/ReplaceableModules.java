@@ -12,7 +12,7 @@ import org.consort.host.network.ReplaceableTransport;
 import org.consort.host.security.GroupSecurity;
 import org.consort.host.security.SecurityLevel;
 import org.consort.spi.WireVersion;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
@@ -28,9 +28,9 @@ public final class ReplaceableModules implements GroupModules {
     private final Map<String, WireVersion> seen = new ConcurrentHashMap<>();
     private final Set<String> givenUp = ConcurrentHashMap.newKeySet();
     private final Map<String, ReplaceableTransport> transports = new TreeMap<>();
-    private List<AbstractionFactory> abstractions;
+    private List<ModelFactory> abstractions;
 
-    public ReplaceableModules(ModuleRegistry registry, List<AbstractionFactory> abstractions, GroupSecurity security) {
+    public ReplaceableModules(ModuleRegistry registry, List<ModelFactory> abstractions, GroupSecurity security) {
         this.registry = registry;
         this.security = security;
         this.abstractions = abstractions;
@@ -95,8 +95,8 @@ public final class ReplaceableModules implements GroupModules {
 
     /** Hands the models over, so that nothing here refers to a version that is removed later. */
     @Override
-    public synchronized List<AbstractionFactory> takeAbstractions() {
-        List<AbstractionFactory> all = abstractions;
+    public synchronized List<ModelFactory> takeAbstractions() {
+        List<ModelFactory> all = abstractions;
         abstractions = List.of();
         return all;
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consort.NodeSettings;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
@@ -19,7 +19,7 @@ public final class StaticModuleRegistry implements ModuleRegistry {
     private final NodeSettings node;
     private final Map<String, TransportFactory> factories = new TreeMap<>();
     private final Map<String, ProtocolFactory> protocols = new TreeMap<>();
-    private final List<AbstractionFactory> abstractions;
+    private final List<ModelFactory> abstractions;
     private final Map<String, Transport> open = new TreeMap<>();
 
     public StaticModuleRegistry(NodeSettings node, HostModules modules) {
@@ -71,7 +71,7 @@ public final class StaticModuleRegistry implements ModuleRegistry {
     }
 
     @Override
-    public List<AbstractionFactory> abstractions() {
+    public List<ModelFactory> abstractions() {
         return abstractions;
     }
 

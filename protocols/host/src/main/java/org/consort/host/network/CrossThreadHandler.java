@@ -11,7 +11,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -254,7 +254,7 @@ public final class CrossThreadHandler implements ChannelHandler {
     }
 
     @Override
-    public void crashed(MemberId peer, Evidence evidence) {
+    public void crashed(MemberId peer, CrashEvidence evidence) {
         if (executor == null) {
             handler.crashed(peer, evidence);
         } else {

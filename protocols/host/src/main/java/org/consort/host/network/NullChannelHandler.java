@@ -4,7 +4,7 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 
 /** Ignores all events. */
 public class NullChannelHandler implements ChannelHandler {
@@ -34,7 +34,7 @@ public class NullChannelHandler implements ChannelHandler {
     public void writable(MemberId peer) {}
 
     @Override
-    public void crashed(MemberId peer, Evidence evidence) {}
+    public void crashed(MemberId peer, CrashEvidence evidence) {}
 
     @Override
     public void greeted(String address, MemberId peer) {}

@@ -18,7 +18,7 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -167,7 +167,7 @@ public final class ReplaceableChannel implements Channel, GroupThread, ChannelHa
     }
 
     @Override
-    public void crashed(MemberId peer, Evidence evidence) {
+    public void crashed(MemberId peer, CrashEvidence evidence) {
         handler.crashed(peer, evidence);
     }
 

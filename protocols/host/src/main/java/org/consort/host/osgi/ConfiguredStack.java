@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.consort.GroupSettings;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.spi.Settings;
 
 /** Separates a group's stack from the rest of its configuration. */
@@ -19,9 +19,9 @@ final class ConfiguredStack {
     private ConfiguredStack() {}
 
     /** The stack that a configuration asks for. */
-    static Stack of(GroupSettings settings) {
+    static ProtocolStack of(GroupSettings settings) {
         Settings own = new Settings("group " + settings.name(), settings.settings()).under(settings.protocol());
-        return new Stack(settings.protocol(), settings.transport(), security(settings), own.values());
+        return new ProtocolStack(settings.protocol(), settings.transport(), security(settings), own.values());
     }
 
     private static String security(GroupSettings settings) {
@@ -45,7 +45,7 @@ final class ConfiguredStack {
     }
 
     /** The same configuration with another stack. Seeds stay addresses on the transport that they were written for. */
-    static GroupSettings with(GroupSettings settings, Stack stack) {
+    static GroupSettings with(GroupSettings settings, ProtocolStack stack) {
         Map<String, String> all = new TreeMap<>(settings.settings());
         all.keySet().removeIf(key -> key.startsWith(stack.protocol() + "."));
         if (!stack.security().equals(security(settings))) {

@@ -14,10 +14,10 @@ import java.util.concurrent.TimeoutException;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.ConsortNode;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
@@ -171,7 +171,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private boolean isReady() {
         ServiceModuleRegistry modules = node.modules();
         List<String> installed =
-                modules.abstractions().stream().map(AbstractionFactory::name).toList();
+                modules.abstractions().stream().map(ModelFactory::name).toList();
         boolean complete = models().isEmpty() ? node.isStarted() : installed.containsAll(models());
         return complete
                 && modules.hasTransport(settings().transport())
@@ -251,7 +251,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     }
 
     @Override
-    public void onStack(Stack on, long epoch) {
+    public void onStack(ProtocolStack on, long epoch) {
         stack.look();
     }
 

@@ -13,7 +13,7 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
 import org.consort.host.runtime.JvmEnvironment;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.BundleContext;
@@ -141,12 +141,12 @@ public final class NodeComponent implements Node {
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    public void addAbstraction(AbstractionFactory abstraction) {
+    public void addAbstraction(ModelFactory abstraction) {
         modules.add(abstraction);
     }
 
     /** Removes a model: returns when no group uses it any more. */
-    public void removeAbstraction(AbstractionFactory abstraction) {
+    public void removeAbstraction(ModelFactory abstraction) {
         modules.remove(abstraction);
     }
 
@@ -156,7 +156,7 @@ public final class NodeComponent implements Node {
     }
 
     @Override
-    public Group join(GroupSettings settings, AbstractionFactory... abstractions) {
+    public Group join(GroupSettings settings, ModelFactory... abstractions) {
         return node.join(settings, Arrays.copyOf(abstractions, abstractions.length));
     }
 

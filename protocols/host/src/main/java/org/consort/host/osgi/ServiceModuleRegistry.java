@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.host.modules.ModuleRegistry;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
 
     private final Map<String, Transport> transports = new TreeMap<>();
     private final List<ProtocolFactory> protocols = new ArrayList<>();
-    private final List<AbstractionFactory> abstractions = new ArrayList<>();
+    private final List<ModelFactory> abstractions = new ArrayList<>();
     private final CopyOnWriteArrayList<Watcher> watchers = new CopyOnWriteArrayList<>();
 
     void watch(Watcher watcher) {
@@ -65,7 +65,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         watchers.forEach(watcher -> watcher.came(protocol));
     }
 
-    void add(AbstractionFactory abstraction) {
+    void add(ModelFactory abstraction) {
         synchronized (this) {
             abstractions.add(abstraction);
         }
@@ -112,7 +112,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     }
 
     @Override
-    public synchronized List<AbstractionFactory> abstractions() {
+    public synchronized List<ModelFactory> abstractions() {
         return List.copyOf(abstractions);
     }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import org.consort.Group;
 import org.consort.GroupSettings;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.consort.host.ConsortNode;
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ final class StackConfigSync {
     /** Whether a stack is proposed and the outcome is not known yet. */
     private boolean open;
     /** The stack that was configured last since then. */
-    private Optional<Stack> wish = Optional.empty();
+    private Optional<ProtocolStack> wish = Optional.empty();
     /** Whether the configuration still has the proposed stack, so that the outcome has to be written in any case. */
     private boolean owed;
 
@@ -72,7 +72,7 @@ final class StackConfigSync {
     synchronized Change changed(GroupSettings next, List<String> protocols) {
         GroupSettings before = configured;
         boolean isIn = group.filter(StackConfigSync::isIn).isPresent();
-        Stack wanted = ConfiguredStack.of(next);
+        ProtocolStack wanted = ConfiguredStack.of(next);
         boolean isSame = isSameRest(before, next, protocols);
         if (!isSameButSeeds(next, protocols) || !isIn) {
             configured = next;
@@ -112,7 +112,7 @@ final class StackConfigSync {
                 || isSameRest(configured, next.seeds(configured.seeds().toArray(String[]::new)), protocols);
     }
 
-    private void propose(Group in, Stack wanted) {
+    private void propose(Group in, ProtocolStack wanted) {
         LOG.info("group={} configured=\"{}\" is proposed in place of \"{}\"", in.name(), wanted, in.stack());
         open = true;
         var unused = in.changeStack(wanted).thenAccept(outcome -> concluded(in, wanted, outcome));
@@ -130,7 +130,7 @@ final class StackConfigSync {
         return one.state() == Group.State.ACTIVE || one.state() == Group.State.BLOCKED;
     }
 
-    private void concluded(Group in, Stack wanted, StackOutcome outcome) {
+    private void concluded(Group in, ProtocolStack wanted, StackOutcome outcome) {
         if (!(outcome instanceof StackOutcome.Changed)) {
             String why = outcome instanceof StackOutcome.Refused refused
                     ? refused.why()
@@ -143,7 +143,7 @@ final class StackConfigSync {
                     in.stack());
         }
         synchronized (this) {
-            Optional<Stack> next = wish.filter(stack -> !stack.equals(in.stack()));
+            Optional<ProtocolStack> next = wish.filter(stack -> !stack.equals(in.stack()));
             wish = Optional.empty();
             open = false;
             owed = true;
@@ -175,7 +175,7 @@ final class StackConfigSync {
         if (in.isEmpty() || !force && in.get().stack().equals(ConfiguredStack.of(before))) {
             return;
         }
-        Stack stack = in.get().stack();
+        ProtocolStack stack = in.get().stack();
         LOG.info(
                 "group={} runs on \"{}\"; its configuration said \"{}\" and shows it now",
                 before.name(),

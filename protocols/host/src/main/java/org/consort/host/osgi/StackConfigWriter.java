@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.consort.GroupSettings;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -37,7 +37,7 @@ final class StackConfigWriter {
 
     private static final long ECHO_NANOS = 10_000_000_000L;
 
-    private record Written(Stack stack, long atNanos) {}
+    private record Written(ProtocolStack stack, long atNanos) {}
 
     private final ConfigurationAdmin admin;
     private final String pid;
@@ -49,7 +49,7 @@ final class StackConfigWriter {
     }
 
     /** Whether a configuration that has just arrived only repeats what was written here a moment ago. Must be asked once for each. */
-    synchronized boolean isOwn(Stack stack) {
+    synchronized boolean isOwn(ProtocolStack stack) {
         long now = System.nanoTime();
         written.removeIf(each -> now - each.atNanos() > ECHO_NANOS);
         for (int i = 0; i < written.size(); i++) {
@@ -61,7 +61,7 @@ final class StackConfigWriter {
         return false;
     }
 
-    private synchronized void remember(Stack stack) {
+    private synchronized void remember(ProtocolStack stack) {
         written.add(new Written(stack, System.nanoTime()));
     }
 
@@ -72,7 +72,7 @@ final class StackConfigWriter {
      * @param force whether to write even if {@code before} has this stack already
      * @return what the configuration says afterwards
      */
-    GroupSettings show(GroupSettings before, Stack stack, boolean force) throws IOException {
+    GroupSettings show(GroupSettings before, ProtocolStack stack, boolean force) throws IOException {
         GroupSettings after = ConfiguredStack.with(before, stack);
         if (after.equals(before) && !force) {
             return before;

@@ -3,7 +3,7 @@ package org.consort.host.security;
 import java.util.List;
 import java.util.Optional;
 import org.consort.spi.transport.CertificateIdentity;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
  * What this node presents, and requires of others, at one security level.

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.host.security.SecurityLevel.Kind;
 import org.consort.spi.transport.CertificateIdentity;
 import org.consort.spi.transport.Certificates;
@@ -80,17 +80,17 @@ public final class GroupSecurity {
      *
      * @param present the network path that the group is on, for what the user leaves open
      */
-    public Stack inner(Stack asked, String present) {
+    public ProtocolStack inner(ProtocolStack asked, String present) {
         String transport = asked.transport().isEmpty() ? SecurityLevel.transport(present) : asked.transport();
         String level = asked.security().isEmpty()
                 ? SecurityLevel.security(present)
                 : exact(asked.security()).toString();
-        return new Stack(asked.protocol(), SecurityLevel.path(transport, level), "", asked.settings());
+        return new ProtocolStack(asked.protocol(), SecurityLevel.path(transport, level), "", asked.settings());
     }
 
     /** A stack as users see it, from one that the log names. */
-    public static Stack outer(Stack named) {
-        return new Stack(
+    public static ProtocolStack outer(ProtocolStack named) {
+        return new ProtocolStack(
                 named.protocol(),
                 SecurityLevel.transport(named.transport()),
                 SecurityLevel.security(named.transport()),

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import javax.crypto.KeyAgreement;
 import org.consort.MemberId;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code opening = version 1 | nonce 32 | key 44}, {@code challenge = nonce 32 | key 44}, proofs as {@link Credentials} makes them. Thread-safe.
  */
-final class KeyExchange implements Guard {
+final class KeyExchange implements LinkAuthenticator {
 
     /** Gets the keys of the links that are established. Called on the channel's thread. */
     interface Keys {

@@ -13,9 +13,9 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.Evidence;
+import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
-import org.consort.spi.transport.Guard;
+import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -287,7 +287,7 @@ final class SecureChannel implements Channel, ChannelHandler, KeyExchange.Keys {
     }
 
     @Override
-    public void crashed(MemberId peer, Evidence evidence) {
+    public void crashed(MemberId peer, CrashEvidence evidence) {
         handler.crashed(peer, evidence);
     }
 
@@ -296,7 +296,7 @@ final class SecureChannel implements Channel, ChannelHandler, KeyExchange.Keys {
         byte[] content;
         try {
             content = SignedReport.verify(credentials, peer, signed);
-        } catch (Guard.Denied e) {
+        } catch (LinkAuthenticator.Denied e) {
             forged.run();
             if (!warned) {
                 // Once: anybody who can reach the port can cause this. The counter has the number.

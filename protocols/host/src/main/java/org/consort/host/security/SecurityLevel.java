@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.consort.Stack;
-import org.consort.spi.Nearest;
+import org.consort.ProtocolStack;
+import org.consort.spi.NameSuggestions;
 
 /**
  * What protects a group's links, and with which key.
@@ -57,11 +57,11 @@ public record SecurityLevel(Kind kind, String key) {
         List<String> known = List.of("none", "authenticated", "encrypted");
         throw new IllegalArgumentException("security=" + text + " is no security level; it is "
                 + "none, authenticated or encrypted, the last two with ':' and the name of a secret if there are several"
-                + "; nearest known: '" + Nearest.to(kind, known).get(0) + "'");
+                + "; nearest known: '" + NameSuggestions.to(kind, known).get(0) + "'");
     }
 
     /** The network path that a stack runs on: its transport at its level. */
-    public static String path(Stack stack) {
+    public static String path(ProtocolStack stack) {
         return path(stack.transport(), stack.security());
     }
 

@@ -3,7 +3,7 @@ package org.consort.host.security;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.consort.MemberId;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
  * The content of a crash report with a proof that the member itself has written it: {@code length of the content 2 | content | proof}. A member signs

@@ -7,7 +7,7 @@ import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.runtime.FileLostException;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Sink;
+import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,7 +131,7 @@ public final class EpochLog {
     }
 
     public void store(Frame record) {
-        if (record.length() > Sink.FRAME_LIMIT_BYTES) {
+        if (record.length() > ProtocolContext.FRAME_LIMIT_BYTES) {
             throw new IllegalArgumentException("a record of " + record.length() + " bytes");
         }
         open.add(record);

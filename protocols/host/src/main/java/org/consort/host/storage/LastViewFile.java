@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 import org.consort.host.runtime.Disk;
 import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.LastView;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,7 +104,7 @@ public final class LastViewFile {
             LastView read = LastView.read(Reader.of(body));
             from.position(at + HEADER_BYTES + size);
             return Optional.of(read);
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             return Optional.empty();
         }
     }

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -58,7 +58,7 @@ public record CrashReport(
     /**
      * Reads one, after which more may follow.
      *
-     * @throws BadFrame if it is malformed
+     * @throws BadFrameException if it is malformed
      */
     public static CrashReport read(Reader in) {
         MemberId member = in.getId();

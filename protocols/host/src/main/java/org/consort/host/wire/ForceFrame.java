@@ -2,8 +2,8 @@ package org.consort.host.wire;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consort.Stack;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.ProtocolStack;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /** The frames that members exchange when an operator forces another stack on a group whose protocol can't order anything. */
@@ -26,7 +26,7 @@ public sealed interface ForceFrame {
      *
      * @param hasStopped whether submissions wait there, and nothing is ordered
      */
-    record Ask(long token, long line, boolean hasStopped, Stack stack) implements ForceFrame {
+    record Ask(long token, long line, boolean hasStopped, ProtocolStack stack) implements ForceFrame {
         @Override
         public FrameWriter write(FrameWriter out) {
             return writeStack(out.int8(1).int64(token).int64(line).int8(hasStopped ? 1 : 0), stack);
@@ -38,7 +38,7 @@ public sealed interface ForceFrame {
      *
      * @param epoch that it is in
      * @param index the last that it delivered
-     * @param standing what its protocol holds: see {@code org.consort.spi.protocol.Salvage}
+     * @param standing what its protocol holds: see {@code org.consort.spi.protocol.UndeliveredTail}
      * @param wedged why its protocol is blocked; empty if it is not
      * @param clash why it can't run the stack; empty if it can
      */
@@ -73,7 +73,7 @@ public sealed interface ForceFrame {
     }
 
     /** To the member that holds most: seal the epoch with what you hold, and continue. */
-    record Go(long token, long line, boolean insists, boolean isAutomatic, Stack stack) implements ForceFrame {
+    record Go(long token, long line, boolean insists, boolean isAutomatic, ProtocolStack stack) implements ForceFrame {
         @Override
         public FrameWriter write(FrameWriter out) {
             out.int8(3).int64(token).int64(line).int8(insists ? 1 : 0).int8(isAutomatic ? 1 : 0);
@@ -105,7 +105,7 @@ public sealed interface ForceFrame {
         }
     }
 
-    private static FrameWriter writeStack(FrameWriter out, Stack stack) {
+    private static FrameWriter writeStack(FrameWriter out, ProtocolStack stack) {
         return out.text(stack.protocol()).text(stack.transport()).map(stack.settings());
     }
 
@@ -118,14 +118,14 @@ public sealed interface ForceFrame {
             case 2 -> new Offer(token, in.getLong(), in.getLong(), readStanding(in), in.getText(), in.getText());
             case 3 -> new Go(token, in.getLong(), in.getFlag(), in.getFlag(), readStack(in));
             case 4 -> new Done(token, in.getLong(), in.getLong(), in.getLong(), readNames(in), in.getText());
-            default -> throw new BadFrame("a force frame of unknown kind " + kind);
+            default -> throw new BadFrameException("a force frame of unknown kind " + kind);
         };
         in.atEnd();
         return frame;
     }
 
-    private static Stack readStack(Reader in) {
-        return new Stack(in.getText(), in.getText(), in.getTexts());
+    private static ProtocolStack readStack(Reader in) {
+        return new ProtocolStack(in.getText(), in.getText(), in.getTexts());
     }
 
     private static List<Long> readStanding(Reader in) {

@@ -2,7 +2,7 @@ package org.consort.host.wire;
 
 import java.util.List;
 import org.consort.Member;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -53,7 +53,7 @@ public record JoinRequest(
     public static JoinRequest read(Reader in) {
         int version = in.getByte();
         if (version != VERSION) {
-            throw new BadFrame("a join request of version " + version + "; this node speaks " + VERSION);
+            throw new BadFrameException("a join request of version " + version + "; this node speaks " + VERSION);
         }
         JoinRequest request = new JoinRequest(
                 ViewCodec.readMember(in),

@@ -1,7 +1,7 @@
 package org.consort.host.wire;
 
 import java.util.List;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -64,7 +64,7 @@ public record JoinResponse(
     public static JoinResponse read(Reader in) {
         int verdict = in.getByte();
         if (verdict >= Verdict.values().length) {
-            throw new BadFrame("join response " + verdict + " is not known");
+            throw new BadFrameException("join response " + verdict + " is not known");
         }
         JoinResponse response = new JoinResponse(
                 Verdict.values()[verdict],
@@ -74,7 +74,7 @@ public record JoinResponse(
                 in.getLong(),
                 ViewCodec.texts(in));
         if (response.number < 0 || response.number > NUMBER_LIMIT) {
-            throw new BadFrame("number " + response.number + " is out of range");
+            throw new BadFrameException("number " + response.number + " is out of range");
         }
         in.atEnd();
         return response;

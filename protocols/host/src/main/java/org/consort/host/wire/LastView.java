@@ -1,7 +1,7 @@
 package org.consort.host.wire;
 
 import java.util.List;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -31,7 +31,7 @@ public record LastView(CrashReport report, List<String> others, List<String> add
     /**
      * Reads one.
      *
-     * @throws BadFrame if it is malformed
+     * @throws BadFrameException if it is malformed
      */
     public static LastView read(Reader in) {
         LastView read = new LastView(CrashReport.read(in), ViewCodec.texts(in), ViewCodec.texts(in), in.getByte() != 0);

@@ -3,7 +3,7 @@ package org.consort.host.wire;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.Member;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /**
@@ -37,13 +37,13 @@ public record RecoveryAnnouncement(Member who, List<Long> epochs) {
     /**
      * Reads one.
      *
-     * @throws BadFrame if it is malformed
+     * @throws BadFrameException if it is malformed
      */
     public static RecoveryAnnouncement read(Reader in) {
         Member who = ViewCodec.readMember(in);
         int count = in.count(EPOCHS_LIMIT, Long.BYTES);
         if (count > EPOCHS_LIMIT) {
-            throw new BadFrame("a recovery announcement with " + count + " epochs");
+            throw new BadFrameException("a recovery announcement with " + count + " epochs");
         }
         List<Long> epochs = new ArrayList<>();
         for (int i = 0; i < count; i++) {

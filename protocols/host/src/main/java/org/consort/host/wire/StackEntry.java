@@ -1,7 +1,7 @@
 package org.consort.host.wire;
 
-import org.consort.Stack;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.ProtocolStack;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 
 /** The log entries with which members agree on another stack. */
@@ -19,10 +19,10 @@ public sealed interface StackEntry {
      * @param token drawn by the member that asks, which recognises the answer by it
      * @param again whether it is for the current stack once more: a member needs a new epoch to update the protocol's bundle
      */
-    record Proposal(long token, Stack stack, boolean again) implements StackEntry {
+    record Proposal(long token, ProtocolStack stack, boolean again) implements StackEntry {
 
         /** For another stack than the current one. */
-        public Proposal(long token, Stack stack) {
+        public Proposal(long token, ProtocolStack stack) {
             this(token, stack, false);
         }
 
@@ -69,11 +69,11 @@ public sealed interface StackEntry {
         int kind = in.getByte();
         long token = in.getLong();
         StackEntry entry = switch (kind) {
-            case 1 -> new Proposal(token, new Stack(in.getText(), in.getText(), in.getTexts()), false);
-            case 3 -> new Proposal(token, new Stack(in.getText(), in.getText(), in.getTexts()), true);
+            case 1 -> new Proposal(token, new ProtocolStack(in.getText(), in.getText(), in.getTexts()), false);
+            case 3 -> new Proposal(token, new ProtocolStack(in.getText(), in.getText(), in.getTexts()), true);
             case 2 -> new Answer(token, in.getLong(), in.getByte() != 0, in.getText());
             case 4 -> new Endpoint(token, in.getText());
-            default -> throw new BadFrame("a stack entry of unknown kind " + kind);
+            default -> throw new BadFrameException("a stack entry of unknown kind " + kind);
         };
         in.atEnd();
         return entry;

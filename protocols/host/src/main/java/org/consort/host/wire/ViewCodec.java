@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.Member;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrame;
-import org.consort.spi.protocol.Members;
+import org.consort.spi.protocol.BadFrameException;
+import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.Reader;
 
 /** Views and members as bytes. */
@@ -28,7 +28,7 @@ public final class ViewCodec {
     /**
      * Reads a view.
      *
-     * @throws BadFrame if it is none
+     * @throws BadFrameException if it is none
      */
     public static View readView(Reader in) {
         long line = in.getLong();
@@ -43,7 +43,7 @@ public final class ViewCodec {
             members.add(readMember(in));
         }
         if (members.isEmpty()) {
-            throw new BadFrame("a view without members");
+            throw new BadFrameException("a view without members");
         }
         return new View(line, number, index, policy, quorumOf, nextOrdinal, members);
     }
@@ -59,10 +59,10 @@ public final class ViewCodec {
     /**
      * Reads a member.
      *
-     * @throws BadFrame if it is none
+     * @throws BadFrameException if it is none
      */
     public static Member readMember(Reader in) {
-        return Members.read(in);
+        return MemberCodec.read(in);
     }
 
     /** Reads texts with their number before them. */
@@ -84,7 +84,7 @@ public final class ViewCodec {
     private static View.Policy policy(int number) {
         View.Policy[] all = View.Policy.values();
         if (number >= all.length) {
-            throw new BadFrame("policy " + number + " is not known");
+            throw new BadFrameException("policy " + number + " is not known");
         }
         return all[number];
     }

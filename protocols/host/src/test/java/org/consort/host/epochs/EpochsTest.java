@@ -24,7 +24,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Handover;
+import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
@@ -107,7 +107,7 @@ class EpochsTest {
 
     @Test
     void what_the_old_epoch_no_longer_counted_is_ordered_in_the_new_one_in_its_order() {
-        log.epochs.begin(stack, new Handover(1, VIEW, 2, List.of()), 0);
+        log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
         submit("one");
         submit("end");
         submit("late");
@@ -139,7 +139,7 @@ class EpochsTest {
     @Test
     void frames_of_another_transport_than_the_epochs_go_nowhere() {
         NetworkPath other = path("other");
-        log.epochs.begin(stack, new Handover(1, VIEW, 2, List.of()), 0);
+        log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
         Protocol past = log.epochs.machine();
         log.epochs.end();
         log.epochs.advance(new ResolvedStack(stack.factory(), stack.settings(), other), VIEW, 1, 0);
@@ -151,7 +151,7 @@ class EpochsTest {
 
     @Test
     void frames_of_a_past_epoch_go_to_its_machine_and_of_a_coming_one_nowhere() {
-        log.epochs.begin(stack, new Handover(1, VIEW, 2, List.of()), 0);
+        log.epochs.begin(stack, new EpochStart(1, VIEW, 2, List.of()), 0);
         Protocol past = log.epochs.machine();
         log.epochs.end();
         log.epochs.advance(stack, VIEW, 1, 0);

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.consort.Receipt;
 import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +53,6 @@ class SubmissionIdsTest {
     @Test
     void a_table_that_claims_too_much_is_refused() {
         byte[] bytes = new FrameWriter().int32(Integer.MAX_VALUE).toBytes();
-        assertThrows(BadFrame.class, () -> ids.read(Reader.of(bytes)));
+        assertThrows(BadFrameException.class, () -> ids.read(Reader.of(bytes)));
     }
 }

@@ -7,12 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.junit.jupiter.api.Test;
 
 class PauseMeterTest {
 
-    private static final PauseMeter.Change CHANGE = new PauseMeter.Change(2, 10, Stack.of("quorum"), Stack.of("ring"));
+    private static final PauseMeter.Change CHANGE =
+            new PauseMeter.Change(2, 10, ProtocolStack.of("quorum"), ProtocolStack.of("ring"));
 
     private final List<Long> pauses = new ArrayList<>();
     private final PauseMeter meter = new PauseMeter("orders", pauses::add);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.util.List;
 import java.util.Map;
 import org.consort.GroupSettings;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.junit.jupiter.api.Test;
 
 class ConfiguredStackTest {
@@ -19,7 +19,7 @@ class ConfiguredStackTest {
 
     @Test
     void what_is_shown_is_what_would_be_read() {
-        Stack stack = new Stack("quorum", "fast", Map.of("window.bytes", "8"));
+        ProtocolStack stack = new ProtocolStack("quorum", "fast", Map.of("window.bytes", "8"));
         GroupSettings shown = ConfiguredStack.with(GROUP, stack);
         assertEquals(stack, ConfiguredStack.of(shown));
         assertEquals("majority", shown.settings().get("policy"));
@@ -28,16 +28,19 @@ class ConfiguredStackTest {
 
     @Test
     void seeds_stay_addresses_on_the_transport_they_were_written_for() {
-        GroupSettings shown = ConfiguredStack.with(GROUP, Stack.of("ring").over("fast"));
+        GroupSettings shown =
+                ConfiguredStack.with(GROUP, ProtocolStack.of("ring").over("fast"));
         assertEquals(List.of("tcp@127.0.0.1:7800", "127.0.0.1:7900"), shown.seeds());
-        GroupSettings back = ConfiguredStack.with(shown, Stack.of("ring").over("tcp"));
+        GroupSettings back =
+                ConfiguredStack.with(shown, ProtocolStack.of("ring").over("tcp"));
         assertEquals(GROUP.seeds(), back.seeds());
     }
 
     @Test
     void the_rest_is_the_same_whatever_the_stack_is() {
         List<String> protocols = List.of("quorum", "ring");
-        GroupSettings shown = ConfiguredStack.with(GROUP, Stack.of("quorum").over("fast"));
+        GroupSettings shown =
+                ConfiguredStack.with(GROUP, ProtocolStack.of("quorum").over("fast"));
         assertEquals(ConfiguredStack.rest(GROUP, protocols), ConfiguredStack.rest(shown, protocols));
         assertNotEquals(
                 ConfiguredStack.rest(GROUP, protocols),

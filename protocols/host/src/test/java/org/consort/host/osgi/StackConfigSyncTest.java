@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.GroupSettings;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.StackOutcome;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class StackConfigSyncTest {
     private final List<String> proposed = new ArrayList<>();
     private CompletableFuture<StackOutcome> outcome = new CompletableFuture<>();
     private Group.State state = Group.State.ACTIVE;
-    private Stack runs = ConfiguredStack.of(RING);
+    private ProtocolStack runs = ConfiguredStack.of(RING);
     private final StackConfigSync sync = new StackConfigSync(RING, new StackConfigWriter(nobody(), "orders"));
 
     private static ConfigurationAdmin nobody() {
@@ -43,7 +43,7 @@ class StackConfigSyncTest {
                     case "stack" -> runs;
                     case "name" -> "orders";
                     case "changeStack" -> {
-                        proposed.add(((Stack) arguments[0]).protocol());
+                        proposed.add(((ProtocolStack) arguments[0]).protocol());
                         outcome = new CompletableFuture<>();
                         yield outcome;
                     }

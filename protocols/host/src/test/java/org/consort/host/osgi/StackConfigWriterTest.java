@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import org.consort.GroupSettings;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,17 +32,17 @@ class StackConfigWriterTest {
 
     private static final String FILE = "felix.fileinstall.filename";
     private static final GroupSettings ORDERS = GroupSettings.named("orders");
-    private static final List<Stack> STACKS = List.of(
-            Stack.of("quorum").secured("none"),
-            Stack.of("ring").secured("encrypted:one"),
-            Stack.of("ring").secured("none"));
+    private static final List<ProtocolStack> STACKS = List.of(
+            ProtocolStack.of("quorum").secured("none"),
+            ProtocolStack.of("ring").secured("encrypted:one"),
+            ProtocolStack.of("ring").secured("none"));
 
     @TempDir
     private Path folder;
 
     private Path file;
     private Hashtable<String, Object> present = new Hashtable<>();
-    private final List<Stack> events = new ArrayList<>();
+    private final List<ProtocolStack> events = new ArrayList<>();
     private Random random = new Random(0);
     /** What the watcher has read and has yet to compare with the configuration. */
     private @Nullable Hashtable<String, Object> read;
@@ -124,14 +124,14 @@ class StackConfigWriterTest {
             events.clear();
             StackConfigWriter writer = new StackConfigWriter(admin(), "orders");
             GroupSettings configured = ORDERS;
-            for (Stack stack : STACKS) {
+            for (ProtocolStack stack : STACKS) {
                 configured = writer.show(configured, stack, false);
                 watchPerhaps();
             }
             for (int i = 0; i < 4; i++) {
                 watch();
             }
-            for (Stack event : events) {
+            for (ProtocolStack event : events) {
                 assertTrue(writer.isOwn(event), event + " of " + events + ", seed " + seed);
             }
             assertEquals("ring", present.get("protocol"));
@@ -156,7 +156,8 @@ class StackConfigWriterTest {
         Files.writeString(file, "\ufeffring.resilience = 1\nsecurity.secrets = schlüssel\n");
         present.put(FILE, file.toUri().toString());
 
-        new StackConfigWriter(admin(), "orders").show(ORDERS, Stack.of("ring").secured("none"), true);
+        new StackConfigWriter(admin(), "orders")
+                .show(ORDERS, ProtocolStack.of("ring").secured("none"), true);
 
         Properties written = new Properties();
         written.load(new StringReader(Files.readString(file)));

@@ -23,8 +23,8 @@ import org.consort.certificates.Authority;
 import org.consort.host.security.TestKeyExchange.End;
 import org.consort.spi.transport.CertificateIdentity;
 import org.consort.spi.transport.Certificates;
-import org.consort.spi.transport.Guard;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,7 +128,7 @@ class CertificateIdentityTest {
         CertificateIdentity c = identity(rsa, "c", as -> as);
         CertificateIdentity d = identity(rsa, "d", as -> as);
         assertDoesNotThrow(() -> c.check("d", WHAT, d.sign(WHAT)));
-        assertTrue(d.sign(WHAT).length < Guard.TOKEN_LIMIT);
+        assertTrue(d.sign(WHAT).length < LinkAuthenticator.TOKEN_LIMIT);
         denial(c, "c", d.sign(WHAT));
     }
 

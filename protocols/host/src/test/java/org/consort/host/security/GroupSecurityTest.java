@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.host.security.SecurityLevel.Kind;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Channel;
@@ -170,16 +170,16 @@ class GroupSecurityTest {
     void a_stack_that_leaves_the_level_open_keeps_it() throws IOException {
         secrets("k1");
         GroupSecurity security = read("encrypted");
-        Stack inner = security.inner(Stack.of("ring"), "tcp+encrypted:k1");
+        ProtocolStack inner = security.inner(ProtocolStack.of("ring"), "tcp+encrypted:k1");
         assertEquals("tcp+encrypted:k1", inner.transport());
-        Stack outer = GroupSecurity.outer(inner);
+        ProtocolStack outer = GroupSecurity.outer(inner);
         assertEquals("tcp", outer.transport());
         assertEquals("encrypted:k1", outer.security());
-        Stack asked = Stack.of("ring").over("aeron").secured("authenticated");
+        ProtocolStack asked = ProtocolStack.of("ring").over("aeron").secured("authenticated");
         assertEquals("aeron+authenticated:k1", security.inner(asked, "tcp").transport());
         assertEquals(
                 "tcp",
-                security.inner(Stack.of("ring").secured("none"), "tcp+encrypted:k1")
+                security.inner(ProtocolStack.of("ring").secured("none"), "tcp+encrypted:k1")
                         .transport());
     }
 

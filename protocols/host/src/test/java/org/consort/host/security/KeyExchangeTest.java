@@ -16,8 +16,8 @@ import java.util.Set;
 import org.consort.host.security.TestKeyExchange.Change;
 import org.consort.host.security.TestKeyExchange.End;
 import org.consort.host.security.TestKeyExchange.Token;
-import org.consort.spi.transport.Guard;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.junit.jupiter.api.Test;
 
 /** Two ends that know one secret get one key; whoever changes, repeats or returns a token gets none. */
@@ -93,7 +93,11 @@ class KeyExchangeTest {
                     denied(a, b, resize, token + " of " + wanted + " bytes");
                 }
             }
-            denied(a, b, (each, bytes) -> each == token ? new byte[Guard.TOKEN_LIMIT] : bytes, token + " of zeros");
+            denied(
+                    a,
+                    b,
+                    (each, bytes) -> each == token ? new byte[LinkAuthenticator.TOKEN_LIMIT] : bytes,
+                    token + " of zeros");
         }
     }
 
@@ -137,15 +141,15 @@ class KeyExchangeTest {
 
     @Test
     void an_answer_made_of_ones_own_proof_is_denied() throws Denied {
-        Guard.Dialled dialled = a.guard.dial();
-        Guard.Accepted accepted = b.guard.accept(dialled.opening());
+        LinkAuthenticator.Dialled dialled = a.guard.dial();
+        LinkAuthenticator.Accepted accepted = b.guard.accept(dialled.opening());
         byte[] proof = dialled.proof(new byte[1], accepted.challenge());
         assertThrows(Denied.class, () -> dialled.confirmed(TestKeyExchange.B, new byte[1], proof));
     }
 
     @Test
     void ones_own_opening_as_a_challenge_leads_nowhere() throws Denied {
-        Guard.Dialled dialled = a.guard.dial();
+        LinkAuthenticator.Dialled dialled = a.guard.dial();
         byte[] own = Arrays.copyOfRange(dialled.opening(), 1, dialled.opening().length);
         byte[] proof = dialled.proof(new byte[1], own);
         assertThrows(Denied.class, () -> dialled.confirmed(TestKeyExchange.B, new byte[1], proof));
@@ -161,7 +165,7 @@ class KeyExchangeTest {
         for (byte[] opening : List.of(zero, one)) {
             denied(a, b, (token, bytes) -> token == Token.OPENING ? opening : bytes, "as the opening");
             byte[] challenge = Arrays.copyOfRange(opening, 1, opening.length);
-            Guard.Dialled dialled = a.guard.dial();
+            LinkAuthenticator.Dialled dialled = a.guard.dial();
             assertThrows(Denied.class, () -> dialled.proof(new byte[1], challenge));
         }
     }
@@ -169,14 +173,14 @@ class KeyExchangeTest {
     @Test
     void an_answer_before_a_challenge_is_denied_even_from_who_knows_the_secret() {
         Credentials known = new Credentials(PATH, SECRET.getBytes(StandardCharsets.UTF_8), Optional.empty(), List.of());
-        Guard.Dialled dialled = a.guard.dial();
+        LinkAuthenticator.Dialled dialled = a.guard.dial();
         byte[] stale = known.prove("accepted ", KeyExchange.digest(new byte[0], new byte[] {1}));
         assertThrows(Denied.class, () -> dialled.confirmed(TestKeyExchange.B, new byte[] {1}, stale));
     }
 
     @Test
     void a_second_challenge_in_one_exchange_is_denied() throws Denied {
-        Guard.Dialled dialled = a.guard.dial();
+        LinkAuthenticator.Dialled dialled = a.guard.dial();
         byte[] challenge = b.guard.accept(dialled.opening()).challenge();
         assertFalse(dialled.proof(new byte[1], challenge).length == 0);
         assertThrows(Denied.class, () -> dialled.proof(new byte[1], challenge));

@@ -12,7 +12,7 @@ import org.consort.MemberId;
 import org.consort.certificates.Authority;
 import org.consort.spi.transport.CertificateIdentity;
 import org.consort.spi.transport.Certificates;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -2,8 +2,8 @@ package org.consort.host.security;
 
 import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.spi.transport.Guard;
-import org.consort.spi.transport.Guard.Denied;
+import org.consort.spi.transport.LinkAuthenticator;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /** One exchange between two ends, step by step, with whatever an attacker puts in the place of a token. */
 final class TestKeyExchange {
@@ -58,8 +58,8 @@ final class TestKeyExchange {
 
     /** The same, with somebody between them. */
     static void between(End dialling, End accepting, Change change) throws Denied {
-        Guard.Dialled dialled = dialling.guard.dial();
-        Guard.Accepted accepted = accepting.guard.accept(change.of(Token.OPENING, dialled.opening()));
+        LinkAuthenticator.Dialled dialled = dialling.guard.dial();
+        LinkAuthenticator.Accepted accepted = accepting.guard.accept(change.of(Token.OPENING, dialled.opening()));
         byte[] proof = dialled.proof(HELLO, change.of(Token.CHALLENGE, accepted.challenge()));
         accepted.proven(A, change.of(Token.HELLO, HELLO), change.of(Token.PROOF, proof));
         byte[] confirmation = accepted.confirmation(ANSWER);

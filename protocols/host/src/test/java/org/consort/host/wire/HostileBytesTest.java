@@ -14,9 +14,9 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.Stack;
+import org.consort.ProtocolStack;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrame;
+import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Reader;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +42,7 @@ class HostileBytesTest {
         byte[] whole = viewBytes();
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
-            assertThrows(BadFrame.class, () -> ViewCodec.readView(Reader.of(cut)), "at " + length);
+            assertThrows(BadFrameException.class, () -> ViewCodec.readView(Reader.of(cut)), "at " + length);
         }
     }
 
@@ -60,7 +60,7 @@ class HostileBytesTest {
                         .write(new FrameWriter())
                         .toBytes(),
                 side(random).write(new FrameWriter()).toBytes(),
-                new StackEntry.Proposal(7, Stack.of("ring").with("resilience", "2"))
+                new StackEntry.Proposal(7, ProtocolStack.of("ring").with("resilience", "2"))
                         .write(new FrameWriter())
                         .toBytes(),
                 new StackEntry.Answer(7, 3, false, "why")
@@ -90,7 +90,7 @@ class HostileBytesTest {
     private static void readOrRefuse(Consumer<Reader> reader, byte[] sample) {
         try {
             reader.accept(Reader.of(sample));
-        } catch (BadFrame e) {
+        } catch (BadFrameException e) {
             assertFalse(String.valueOf(e.getMessage()).isEmpty());
         }
     }

@@ -4,13 +4,13 @@ import com.example.counter.Counter;
 import java.util.List;
 import org.consort.Group;
 import org.consort.spi.Settings;
-import org.consort.spi.abstraction.AbstractionFactory;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
 
 /** Creates the model {@code counter}. */
-@Component(service = AbstractionFactory.class, property = "consort.abstraction=" + CounterFactory.NAME)
-public final class CounterFactory implements AbstractionFactory {
+@Component(service = ModelFactory.class, property = "consort.abstraction=" + CounterFactory.NAME)
+public final class CounterFactory implements ModelFactory {
 
     /** The model's name in a group's setting {@code abstractions}. */
     public static final String NAME = "counter";

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.consort.View;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Entry;
-import org.consort.spi.abstraction.Snapshot;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
 
 /** The state machine at one member: the same entries in the same order give the same number everywhere. */
-final class CounterMachine implements Abstraction {
+final class CounterMachine implements StateMachine {
 
     /** Written on the group's thread only; read by any thread. */
     private volatile long number;

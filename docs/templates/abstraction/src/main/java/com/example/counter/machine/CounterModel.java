@@ -7,14 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Delivery;
 import org.consort.Outcome;
-import org.consort.spi.abstraction.Abstraction;
-import org.consort.spi.abstraction.Context;
-import org.consort.spi.abstraction.Model;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 
 /** The API object that users call. It uses the state machine of the member's current incarnation. */
 final class CounterModel implements Model, Counter {
 
-    private record Incarnation(Context context, CounterMachine machine) {}
+    private record Incarnation(StateMachineContext context, CounterMachine machine) {}
 
     private final AtomicReference<Optional<Incarnation>> incarnation = new AtomicReference<>(Optional.empty());
 
@@ -24,7 +24,7 @@ final class CounterModel implements Model, Counter {
     }
 
     @Override
-    public Abstraction machine(Context context) {
+    public StateMachine machine(StateMachineContext context) {
         CounterMachine machine = new CounterMachine();
         incarnation.set(Optional.of(new Incarnation(context, machine)));
         return machine;

@@ -4,7 +4,7 @@ import com.example.counter.Counter;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.spi.abstraction.AbstractionFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
 
@@ -12,7 +12,7 @@ import org.consort.testkit.sim.SeededRandom;
 class CounterContractTest extends AbstractionContract {
 
     @Override
-    protected AbstractionFactory factory() {
+    protected ModelFactory factory() {
         return new CounterFactory();
     }
 

@@ -1,8 +1,0 @@
-package org.consort;
-
-/** The reason why a model refused a request. Each model has an enum of its reasons. A refused request has had no effect at all. */
-public interface Refusal {
-
-    /** The name of the enum constant. It does not change in later versions. */
-    String name();
-}

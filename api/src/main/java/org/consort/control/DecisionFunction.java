@@ -1,0 +1,15 @@
+package org.consort.control;
+
+import java.util.List;
+
+/** Decides a change from the results of all targets. Called on a worker thread. */
+@FunctionalInterface
+public interface DecisionFunction {
+
+    /**
+     * Whether to commit. Called at several members; the first answer in the log decides.
+     *
+     * @param results of all targets, oldest member first: none is {@link Result.Kind#NO_ANSWER}
+     */
+    boolean commits(List<Result> results);
+}

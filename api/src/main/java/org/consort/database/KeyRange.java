@@ -1,0 +1,71 @@
+package org.consort.database;
+
+import java.util.Optional;
+
+/**
+ * A range of keys.
+ *
+ * @param from the first key that may be in it
+ * @param to the first key after it; empty if it has no end
+ */
+public record KeyRange(Key from, Optional<Key> to) {
+
+    /**
+     * Checks the order.
+     *
+     * @throws IllegalArgumentException if the range ends before it begins, or is empty
+     */
+    public KeyRange {
+        if (to.isPresent() && to.get().compareTo(from) <= 0) {
+            throw new IllegalArgumentException("a range from " + from + " to " + to.get()
+                    + " contains no key: its end must be greater than its beginning");
+        }
+    }
+
+    /** All keys. */
+    public static KeyRange all() {
+        return new KeyRange(Key.FIRST, Optional.empty());
+    }
+
+    /** The keys from the first one on, up to the second, which is not in it. */
+    public static KeyRange of(Key from, Key to) {
+        return new KeyRange(from, Optional.of(to));
+    }
+
+    /** The same for texts. */
+    public static KeyRange of(String from, String to) {
+        return of(Key.of(from), Key.of(to));
+    }
+
+    /** The keys from this one on. */
+    public static KeyRange from(Key from) {
+        return new KeyRange(from, Optional.empty());
+    }
+
+    /** One key. */
+    public static KeyRange only(Key key) {
+        return key.length() == Key.LIMIT ? prefix(key) : of(key, key.next());
+    }
+
+    /** The keys that begin with this one. */
+    public static KeyRange prefix(Key prefix) {
+        return new KeyRange(prefix, prefix.behind());
+    }
+
+    /** The same for a text. */
+    public static KeyRange prefix(String prefix) {
+        return prefix(Key.of(prefix));
+    }
+
+    /** Whether the key is in it. */
+    public boolean contains(Key key) {
+        return from.compareTo(key) <= 0 && to.map(end -> key.compareTo(end) < 0).orElse(true);
+    }
+
+    /** For a person. */
+    @Override
+    public String toString() {
+        return "[" + (from.length() == 0 ? "" : from) + ", "
+                + to.map(Key::toString).orElse("") + ")";
+    }
+}

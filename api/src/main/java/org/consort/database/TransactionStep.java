@@ -1,0 +1,36 @@
+package org.consort.database;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+
+/** One step of a {@link Transaction}. Made by its builder, which checks it. */
+public sealed interface TransactionStep {
+
+    /** Its table. */
+    String table();
+
+    /** Continues only if the row has this revision; 0 if the row must not exist. */
+    record IfRevision(String table, Key key, long revision) implements TransactionStep {}
+
+    /** Continues only if the row exists and has this value. */
+    record IfValue(String table, Key key, ByteBuffer value) implements TransactionStep {}
+
+    /** Continues only if nothing in the range was written after this revision. */
+    record IfUnchanged(String table, KeyRange range, long since) implements TransactionStep {}
+
+    /** Writes a row. */
+    record Put(String table, Key key, ByteBuffer value, Optional<Duration> timeToLive) implements TransactionStep {}
+
+    /** Deletes a row, if it exists. */
+    record Delete(String table, Key key) implements TransactionStep {}
+
+    /** Deletes the rows of a range. */
+    record DeleteRange(String table, KeyRange range) implements TransactionStep {}
+
+    /** Adds to a number; continues only if the sum is not less than {@code least}. */
+    record Add(String table, Key key, long delta, long least) implements TransactionStep {}
+
+    /** Reads a row, as it is after the previous steps. */
+    record Get(String table, Key key) implements TransactionStep {}
+}

@@ -1,0 +1,19 @@
+package org.consort.equilibrium;
+
+/** The reason why a request was refused. A refused request has had no effect. */
+public enum AgreementError implements org.consort.ErrorCode {
+    /** There is no agreement of this name, or it was dropped. */
+    NO_SUCH_AGREEMENT,
+    /** The agreement has another kind or another ε. */
+    KIND_DIFFERS,
+    /** The members do not all hold the same value, or have not all reported it yet: there is nothing to freeze. */
+    NOT_SETTLED,
+    /** The contraction of the agreement is not registered at this node. */
+    NO_SUCH_CONTRACTION,
+    /** With this, the joined value would be larger than {@link MaxMap#VALUE_BYTES}. */
+    TOO_LARGE,
+    /** The maximum number of agreements is reached. */
+    LIMIT,
+    /** The entry is invalid: it came from another version of Consort, or from an attacker. */
+    MALFORMED
+}

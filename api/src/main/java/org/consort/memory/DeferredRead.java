@@ -1,0 +1,32 @@
+package org.consort.memory;
+
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.consort.Receipt;
+import org.consort.Reply;
+import org.consort.ReplyException;
+
+/** A read that runs later, on another thread than the session's. */
+record DeferredRead<T>(long offset, int length, BiFunction<RegionView, StoreBuffer, T> look) {
+
+    /** Runs the read, on any thread. */
+    Reply<T> done(Memory memory, String region, StoreBuffer seen) {
+        try {
+            // Taken before the read, which sees at least this much.
+            Receipt position = memory.position();
+            Supplier<T> looks = () -> {
+                RegionView here = memory.area(region).orElseThrow(() -> StableReader.missing(region));
+                if (offset < 0 || offset > here.sizeBytes() - length) {
+                    throw new ReplyException(new Reply.Refused<>(
+                            MemoryError.OUT_OF_RANGE,
+                            "region '" + region + "' has " + here.sizeBytes() + " bytes by now, not " + length + " at "
+                                    + offset));
+                }
+                return look.apply(here, seen);
+            };
+            return new Reply.Done<>(position, StableReader.again(looks));
+        } catch (ReplyException e) {
+            return e.reply();
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package org.consort.memory;
+
+/**
+ * The bytes of a region at one member. One thread changes them, and any thread can read them without a lock. A read is valid
+ * if nothing has changed in the meantime:
+ *
+ * <pre>{@code
+ * long stamp = area.stamp();
+ * long word = area.word(0);
+ * if (area.isStill(stamp)) { … }
+ * }</pre>
+ *
+ * <p>For {@link Session}s; users have {@link Region}.
+ */
+public interface RegionView {
+
+    /** The stamp of bytes that are no longer valid: the region was dropped, or this member has adopted another state. */
+    long ENDED = -1;
+
+    /** Identifies the region, even if another one gets the same name later: the index of the entry that created it. */
+    long id();
+
+    /** Its size. */
+    long sizeBytes();
+
+    /** Begins a read. The stamp is even if there are only complete entries, and odd while one is being written. */
+    long stamp();
+
+    /**
+     * Eight bytes as they are at this moment, the first one lowest; those after the end are 0.
+     *
+     * @param number of the word, from 0 to below {@code sizeBytes / 8}, rounded up
+     */
+    long word(long number);
+
+    /** Ends a read: true if it saw exactly a prefix of the log. */
+    boolean isStill(long stamp);
+}

@@ -1,0 +1,72 @@
+package org.consort.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What is watched, and up to which index its listener has been notified. It stays valid when the member rejoins or the
+ * model's bundle is updated. Each watch is for one registration.
+ */
+public final class RegionWatch {
+
+    /** The position of a watch that has not started. */
+    private static final long NOW = -1;
+
+    private final String region;
+    private final long offset;
+    private final long length;
+    private final AtomicLong told = new AtomicLong(NOW);
+
+    private RegionWatch(String region, long offset, long length) {
+        this.region = region;
+        this.offset = offset;
+        this.length = length;
+    }
+
+    /** Watches a whole region. */
+    public static RegionWatch of(String region) {
+        return new RegionWatch(region, 0, Long.MAX_VALUE);
+    }
+
+    /**
+     * Watches a range of bytes.
+     *
+     * @throws IllegalArgumentException if the range begins before 0, or is empty
+     */
+    public static RegionWatch of(String region, long offset, long length) {
+        if (offset < 0 || length < 1) {
+            throw new IllegalArgumentException("a watch of " + length + " bytes from " + offset
+                    + " on: use an offset of 0 at least, and 1 byte at least");
+        }
+        return new RegionWatch(region, offset, length);
+    }
+
+    /** Its region. */
+    public String region() {
+        return region;
+    }
+
+    /** The first byte. */
+    public long offset() {
+        return offset;
+    }
+
+    /** How many bytes; {@link Long#MAX_VALUE} for all from the first on. */
+    public long length() {
+        return length;
+    }
+
+    /** The log index up to which the listener has been notified of everything; -1 before the watch begins. */
+    public long told() {
+        return told.get();
+    }
+
+    /** For the model: the listener has been notified of everything up to this index. */
+    public void told(long index) {
+        told.set(index);
+    }
+
+    /** For the model: begins here, if it has not begun. */
+    public void begin(long index) {
+        told.compareAndSet(NOW, index);
+    }
+}

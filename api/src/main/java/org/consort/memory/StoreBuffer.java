@@ -1,0 +1,112 @@
+package org.consort.memory;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.Optional;
+
+/**
+ * The writes of a session that it can't read from the replica yet: those that wait for a release, and those that were
+ * published and are pending. Newer writes hide older ones: first those that wait, then those published last. Writes that
+ * were applied, or whose outcome is unknown, are read from the replica.
+ */
+final class StoreBuffer {
+
+    private final Deque<ReleasedWrites> underWay;
+    private WriteSet waiting;
+
+    /** The size of an entry with all pending writes. */
+    private long underWayCost;
+
+    StoreBuffer() {
+        this(new WriteSet(), new ArrayDeque<>());
+    }
+
+    private StoreBuffer(WriteSet waiting, Collection<ReleasedWrites> underWay) {
+        this.waiting = waiting;
+        this.underWay = new ArrayDeque<>(underWay);
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty() && underWay.isEmpty();
+    }
+
+    WriteSet waiting() {
+        return waiting;
+    }
+
+    /** The approximate size of an entry with all undecided writes: all of them may have to wait for a release again. */
+    long cost() {
+        return waiting.cost() + underWayCost;
+    }
+
+    /** Discards the writes that wait for a release. */
+    void discard() {
+        waiting = new WriteSet();
+    }
+
+    /** Publishes all writes that wait. */
+    ReleasedWrites publish(Optional<AtomicOperation> atomic) {
+        ReleasedWrites publication = new ReleasedWrites(waiting, atomic);
+        underWayCost += waiting.cost();
+        waiting = new WriteSet();
+        underWay.addLast(publication);
+        return publication;
+    }
+
+    /** Processes publications that are settled. Writes that were returned wait again, except for bytes that were overwritten since. */
+    void absorb() {
+        while (!underWay.isEmpty() && underWay.getFirst().fate() != ReleasedWrites.Fate.OPEN) {
+            ReleasedWrites first = underWay.removeFirst();
+            underWayCost -= first.writes().cost();
+            if (first.fate() == ReleasedWrites.Fate.RETURNED) {
+                WriteSet back = first.writes();
+                for (ReleasedWrites newer : underWay) {
+                    back = back.without(newer.writes());
+                }
+                waiting = back.under(waiting);
+            }
+        }
+    }
+
+    /** The current writes in a range. The state of pending publications is evaluated only when the result is used. */
+    StoreBuffer part(long region, long offset, long length) {
+        return new StoreBuffer(waiting.part(region, offset, length), underWay);
+    }
+
+    /** A number as the session sees it, given its bits in the replica. */
+    long over(long region, long offset, int width, long replica) {
+        long decided = waiting.mask(region, offset, width);
+        long own = decided;
+        long bits = waiting.bits(region, offset, width);
+        for (Iterator<ReleasedWrites> newest = underWay.descendingIterator(); newest.hasNext(); ) {
+            ReleasedWrites publication = newest.next();
+            long more = publication.writes().mask(region, offset, width) & ~decided;
+            decided |= more;
+            if (isOwn(publication)) {
+                own |= more;
+                bits |= publication.writes().bits(region, offset, width) & more;
+            }
+        }
+        return replica & ~own | bits;
+    }
+
+    /** The same for bytes, in place. */
+    void over(long region, long offset, byte[] replica) {
+        boolean[] decided = new boolean[replica.length];
+        waiting.over(region, offset, replica, decided);
+        for (Iterator<ReleasedWrites> newest = underWay.descendingIterator(); newest.hasNext(); ) {
+            ReleasedWrites publication = newest.next();
+            if (isOwn(publication)) {
+                publication.writes().over(region, offset, replica, decided);
+            } else {
+                publication.writes().decide(region, offset, decided);
+            }
+        }
+    }
+
+    private static boolean isOwn(ReleasedWrites publication) {
+        return publication.fate() == ReleasedWrites.Fate.OPEN || publication.fate() == ReleasedWrites.Fate.RETURNED;
+    }
+}

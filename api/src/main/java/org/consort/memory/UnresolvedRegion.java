@@ -1,0 +1,30 @@
+package org.consort.memory;
+
+/** Placeholder for the area of a region that was not looked up yet. */
+final class UnresolvedRegion implements RegionView {
+
+    @Override
+    public long id() {
+        return 0;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return 0;
+    }
+
+    @Override
+    public long stamp() {
+        return ENDED;
+    }
+
+    @Override
+    public long word(long number) {
+        return 0;
+    }
+
+    @Override
+    public boolean isStill(long stamp) {
+        return false;
+    }
+}

@@ -1,0 +1,64 @@
+package org.consort.scheduler;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The resources that a job may use. If a member can't set a limit, it does not run the job: the job fails and says why.
+ *
+ * @param time maximum time from start to end; after that, all processes of the job are killed, and it has failed
+ * @param cpu processor time of each of its processes, in whole seconds ({@code ulimit -t})
+ * @param memoryBytes address space of each of its processes ({@code ulimit -v}); 0 for no limit
+ * @param outputBytes how much of its output is kept: the last bytes, up to {@link #OUTPUT_MOST}
+ */
+public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long memoryBytes, int outputBytes) {
+
+    /** How much output is kept by default: 64 KiB. */
+    public static final int OUTPUT_BYTES = 64 << 10;
+
+    /** The most output that can be kept: 512 KiB. */
+    public static final int OUTPUT_MOST = 512 << 10;
+
+    /** Only the default limit of the output. */
+    public static final JobLimits NONE = new JobLimits(Optional.empty(), Optional.empty(), 0, OUTPUT_BYTES);
+
+    /**
+     * Checks the ranges.
+     *
+     * @throws IllegalArgumentException says what is wrong
+     */
+    public JobLimits {
+        time.ifPresent(limit -> check(limit.toMillis() >= 1, "a time limit of " + limit + ": use 1 ms at least"));
+        cpu.ifPresent(limit -> check(limit.toSeconds() >= 1, "a CPU limit of " + limit + ": use 1 s at least"));
+        check(memoryBytes >= 0, "a memory limit of " + memoryBytes + " bytes: use 0 for none");
+        check(
+                outputBytes >= 0 && outputBytes <= OUTPUT_MOST,
+                outputBytes + " bytes of output: 0 to " + OUTPUT_MOST + " can be kept");
+    }
+
+    /** The same with a time limit. */
+    public JobLimits time(Duration most) {
+        return new JobLimits(Optional.of(most), cpu, memoryBytes, outputBytes);
+    }
+
+    /** The same with a limit of processor time. */
+    public JobLimits cpu(Duration most) {
+        return new JobLimits(time, Optional.of(most), memoryBytes, outputBytes);
+    }
+
+    /** The same with a limit of memory. */
+    public JobLimits memory(long bytes) {
+        return new JobLimits(time, cpu, bytes, outputBytes);
+    }
+
+    /** The same with another limit of the output. */
+    public JobLimits output(int bytes) {
+        return new JobLimits(time, cpu, memoryBytes, bytes);
+    }
+
+    private static void check(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package org.consort.spi.model;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.consort.Registration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Values that each belong to an interval of keys, such as watches. A search or a change takes time for what it finds or changes, and hardly any for
+ * the other values. Thread-safe: a search sees all changes that were complete when it began.
+ */
+public final class IntervalTree<K, V> {
+
+    /** The keys from one on, up to another, exclusive. */
+    private record Interval<K, V>(K from, K to, V value, long number) {
+
+        /** Random, so that the tree is balanced, but the same in each run. */
+        long priority() {
+            return new SplittableRandom(number).nextLong();
+        }
+    }
+
+    /**
+     * The root of a part of the tree. Immutable.
+     *
+     * @param end the greatest {@link Interval#to} in this part
+     */
+    private record Node<K, V>(
+            Interval<K, V> interval,
+            K end,
+            @Nullable Node<K, V> left,
+            @Nullable Node<K, V> right) {}
+
+    private final Comparator<? super K> order;
+    private final AtomicReference<@Nullable Node<K, V>> root = new AtomicReference<>();
+    private final AtomicLong numbers = new AtomicLong();
+
+    /** An empty tree, with the order of its keys. */
+    public IntervalTree(Comparator<? super K> order) {
+        this.order = order;
+    }
+
+    /** Adds a value for the keys from {@code from} on, up to {@code to}, exclusive. Closing the registration removes it. */
+    public Registration add(K from, K to, V value) {
+        Interval<K, V> added = new Interval<>(from, to, value, numbers.incrementAndGet());
+        root.updateAndGet(all -> join(join(before(all, added), node(added, null, null)), after(all, added)));
+        return () -> root.updateAndGet(all -> join(before(all, added), after(all, added)));
+    }
+
+    /** True if it has no values. */
+    public boolean isEmpty() {
+        return root.get() == null;
+    }
+
+    /** All values, in the order of the first keys of their intervals, then in the order in which they were added. */
+    public List<V> values() {
+        List<V> all = new ArrayList<>();
+        addAll(root.get(), all);
+        return all;
+    }
+
+    /** The values whose intervals contain a key from {@code first} to {@code last}, both included, in the order of {@link #values}. */
+    public List<V> find(K first, K last) {
+        List<V> found = new ArrayList<>();
+        find(root.get(), first, last, found);
+        return found;
+    }
+
+    private static <K, V> void addAll(@Nullable Node<K, V> part, List<V> all) {
+        if (part != null) {
+            addAll(part.left(), all);
+            all.add(part.interval().value());
+            addAll(part.right(), all);
+        }
+    }
+
+    private void find(@Nullable Node<K, V> part, K first, K last, List<V> found) {
+        if (part == null || order.compare(part.end(), first) <= 0) {
+            return;
+        }
+        find(part.left(), first, last, found);
+        Interval<K, V> interval = part.interval();
+        if (order.compare(interval.from(), last) <= 0) {
+            if (order.compare(interval.to(), first) > 0) {
+                found.add(interval.value());
+            }
+            find(part.right(), first, last, found);
+        }
+    }
+
+    /** The intervals of a part that are before another interval. */
+    private @Nullable Node<K, V> before(@Nullable Node<K, V> part, Interval<K, V> at) {
+        if (part == null) {
+            return null;
+        }
+        return compare(part.interval(), at) < 0
+                ? node(part.interval(), part.left(), before(part.right(), at))
+                : before(part.left(), at);
+    }
+
+    /** The intervals of a part that are after another interval. */
+    private @Nullable Node<K, V> after(@Nullable Node<K, V> part, Interval<K, V> at) {
+        if (part == null) {
+            return null;
+        }
+        return compare(part.interval(), at) > 0
+                ? node(part.interval(), after(part.left(), at), part.right())
+                : after(part.right(), at);
+    }
+
+    /** Joins two parts, the first of which is before the second. */
+    private @Nullable Node<K, V> join(@Nullable Node<K, V> left, @Nullable Node<K, V> right) {
+        if (left == null || right == null) {
+            return left == null ? right : left;
+        }
+        return left.interval().priority() > right.interval().priority()
+                ? node(left.interval(), left.left(), join(left.right(), right))
+                : node(right.interval(), join(left, right.left()), right.right());
+    }
+
+    private Node<K, V> node(Interval<K, V> interval, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
+        K end = interval.to();
+        if (left != null && order.compare(left.end(), end) > 0) {
+            end = left.end();
+        }
+        if (right != null && order.compare(right.end(), end) > 0) {
+            end = right.end();
+        }
+        return new Node<>(interval, end, left, right);
+    }
+
+    private int compare(Interval<K, V> one, Interval<K, V> other) {
+        int byKey = order.compare(one.from(), other.from());
+        return byKey != 0 ? byKey : Long.compare(one.number(), other.number());
+    }
+}

@@ -1,0 +1,47 @@
+package org.consort.spi.model;
+
+import java.util.Optional;
+import org.consort.Outcome;
+
+/**
+ * One abstraction model in one group at one node, from {@link org.consort.Node#join} on. It has the API object that users hold, and creates the state
+ * machine for each incarnation of the member. A live node that was declared dead rejoins as another member with the group's state. Its users should
+ * notice that as little as possible.
+ *
+ * <p>Registrations of users stay in force: each new machine applies them from its first entry on. Requests never wait while no machine is in the
+ * group. Submissions are then rejected with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
+ *
+ * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state that the old one has saved, and
+ * gets none of its objects. If the type of the API is an interface, users keep the objects that they have. The host repeats their registrations with
+ * the new version's API, if they were made by methods that return a {@link org.consort.Registration}.
+ */
+public interface Model {
+
+    /**
+     * The object that users get from {@link org.consort.Group#get}. It must always be the same, from before the first machine is created
+     * until after the last has stopped. Any thread.
+     */
+    Object api();
+
+    /**
+     * Creates the state machine for a new incarnation of the member. Its state is that before the first entry: the machine then adopts the group's
+     * state, or takes part in founding a new group. The machine before this one, if any, has stopped, and its pending tasks must not change the new
+     * state. Called on the group's thread of the new incarnation.
+     *
+     * @param context the machine's own context: after the end of the incarnation it rejects submissions, and drops answers, timers and tasks for the
+     *     group's thread
+     */
+    StateMachine machine(StateMachineContext context);
+
+    /**
+     * The object that replaces {@link #api} for users during an update, after the old version has stopped and before the new one starts. Called when
+     * the old version stops. The object's class must not come from the bundle that is being updated, because that is gone by then. It can come from
+     * the API's bundle, for example.
+     *
+     * @param refusal the outcome of all submissions
+     * @return empty if there is no such object: calls then throw {@link IllegalStateException}
+     */
+    default Optional<Object> absent(Outcome.Rejected refusal) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,15 @@
+package org.consort.spi.model;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** The state of a model at one index. It does not change when the log moves on. */
+public interface Snapshot extends AutoCloseable {
+
+    /** Writes the state. Called once, on another thread than the group's; may block on the stream. */
+    void writeTo(OutputStream out) throws IOException;
+
+    /** Frees the snapshot. Called once, on any thread. */
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,91 @@
+package org.consort.spi.model;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consort.Delivery;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.Outcome;
+
+/**
+ * The services that the host offers to a model's state machine during one incarnation of the member. All methods may be called from any thread, and
+ * none blocks. After the end of the incarnation, submissions are rejected, and answers, timers and tasks for the group's thread are dropped. Work and
+ * callbacks still run.
+ */
+public interface StateMachineContext {
+
+    /** The API object of the group. It is the same for all incarnations. */
+    Group group();
+
+    /**
+     * Submits an entry for this model. See {@link Group#submit}.
+     *
+     * @param payload copied before the call returns
+     */
+    CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level);
+
+    /**
+     * Calls back when this member has applied everything that the group had acknowledged at any member before this call. What the machine reads from
+     * its state during the callback is linearizable. See {@link Group#readPoint} for the outcomes. While the machine is being replaced by an update,
+     * the outcome is a rejection with {@link Outcome.Reason#BUSY}.
+     *
+     * @param then called once: on the group's thread if the outcome is acknowledged; for a rejection on the callback thread, or at once on the
+     *     calling thread
+     */
+    void readPoint(Consumer<Outcome> then);
+
+    /**
+     * Submits this member's answer to a vote that an entry of the log has opened. {@link StateMachine#tallied} reports the answers to all members, in
+     * one or several tallies. After a view change the host submits the answer again, until it is in the log. An answer is ignored if this member is
+     * not in its first view yet: a member that replays the log to join was not asked.
+     *
+     * @param ballot index of the entry that opened the vote
+     * @param answer at most {@link org.consort.spi.protocol.Tally#ANSWER_LIMIT} bytes, copied. A member that has no answer must abstain with an empty
+     *     one, so that the tally need not wait for it
+     */
+    void answer(long ballot, ByteBuffer answer);
+
+    /** Runs a task that may block on one of the group's worker threads. Use this for calls of user code. */
+    void work(Runnable task);
+
+    /**
+     * Runs a task on the callback thread, after all earlier callbacks.
+     *
+     * @return false if this node has left the group and its callback thread has ended: the task will not run
+     */
+    boolean callback(Runnable task);
+
+    /** Runs a task that completes a caller's future: on the callback thread, or at once if that has ended. */
+    default void complete(Runnable task) {
+        if (!callback(task)) {
+            task.run();
+        }
+    }
+
+    /**
+     * A future for a user that {@link #complete} completes. If a callback waits for it, which would never end, that throws {@link IllegalStateException}, as
+     * with the futures that depend on it.
+     */
+    default <T> CompletableFuture<T> future() {
+        return new CompletableFuture<>();
+    }
+
+    /** Runs a task on the group's thread. */
+    void execute(Runnable task);
+
+    /** Calls {@link StateMachine#alarm} with this token after this delay. */
+    void callAfter(long delayNanos, long token);
+
+    /**
+     * Makes a member leave the group and rejoin under a new incarnation, with the group's state. A member may do this to itself at any time: it
+     * leaves at once, and waits longer each time before it rejoins. To remove another member, the machines of all members must call this at the same
+     * position of the log. That member leaves when it gets there, and is treated as failed if it does not.
+     *
+     * <p>The only member of a view stays, and {@link Group#stateDetail} says so, because no other member has the state.
+     *
+     * @param why the reason, as a message for operators
+     * @return false if this incarnation has ended
+     */
+    boolean eject(MemberId member, String why);
+}

@@ -1,0 +1,109 @@
+package org.consort.spi.protocol;
+
+import java.util.Collection;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.spi.Frame;
+import org.consort.spi.transport.Channel;
+
+/**
+ * The only way for a {@link Protocol} to act. Implemented by the host. All calls are on the group's thread, and the host never calls a method of the
+ * protocol from within one.
+ */
+public interface ProtocolContext {
+
+    /** Maximum size of a protocol's frame, in bytes. */
+    int FRAME_LIMIT_BYTES = 4 * Block.LIMIT_BYTES;
+
+    /**
+     * Sends a frame of this protocol and epoch. The caller can reuse the frame when this returns.
+     *
+     * @throws IllegalArgumentException if it is longer than {@link #FRAME_LIMIT_BYTES}
+     */
+    Channel.Offer send(MemberId to, Frame frame);
+
+    /**
+     * A frame to append to and {@link #send}. There is only one, and the next call clears it. It begins with the host's own header, so its length is
+     * not zero. The receiver gets only what was appended.
+     */
+    Frame frame();
+
+    /**
+     * Delivers a block. Atomic blocks must come in log order and without gaps.
+     *
+     * @param firstIndex index of the first of the block's entries; for the other levels, the last index delivered
+     */
+    void deliver(Block block, long firstIndex);
+
+    /**
+     * True after the entry that ends the epoch was delivered. Later entries do not count, and other members drop them. A protocol should deliver
+     * nothing more from then on, until it is stopped. {@link Protocol#stop} then returns all of this member's later blocks, and none is lost.
+     */
+    default boolean isOver() {
+        return false;
+    }
+
+    /** Installs a view that this member is in; {@code view.index()} is the next index of the log. */
+    void install(View view);
+
+    /** This member is no longer in the group: it has left, or was declared dead. The protocol does nothing more. */
+    void excluded(String why);
+
+    /** The group can't continue, or can again (empty reason). The reason is a message for operators, and says which members the group waits for. */
+    void stalled(String why);
+
+    /**
+     * Records that the group may continue without these members. A protocol calls this before it consents to a decision that does not need theirs. If
+     * this node loses its power afterwards, the members that were left out learn of it when the node returns, and do not continue on their own.
+     *
+     * <p>A protocol that does not do so must ignore {@link Protocol#diedInContact}.
+     *
+     * @return true if the record is stable; if not, the protocol must not consent yet, and asks again at the next {@link Protocol#burstEnd}
+     */
+    default boolean leavesOut(Collection<MemberId> members) {
+        return true;
+    }
+
+    /** The answers to a {@linkplain Protocol#vote vote} are collected at this member, which writes them to the log. */
+    void collected(Tally tally);
+
+    /**
+     * Everything that the group had acknowledged when {@link Protocol#readIndex} was called is delivered here, so a read is now linearizable. A host
+     * that never calls that method need not implement this one.
+     *
+     * @param index the last index delivered, which is not less than the last one acknowledged at that time
+     */
+    default void readable(long token, long index) {}
+
+    /** Communication with this member fails although it is not suspected. The host treats it like a suspect. */
+    void complain(MemberId peer, String why);
+
+    /**
+     * Appends a record to this protocol's records on disk. Only for a protocol that {@linkplain ProtocolFactory#isDurable stores records}, and not
+     * before the first call of {@link Protocol#checkpoint}. The record is stable when a later {@link #sync} is answered. Before that, a crash may
+     * lose it, but never an earlier record without it.
+     *
+     * @param record the caller can reuse it when this returns; at most {@link #FRAME_LIMIT_BYTES}
+     */
+    default void store(Frame record) {
+        throw new IllegalStateException("this protocol stores no records");
+    }
+
+    /**
+     * Makes all records stable. Several calls may share one write to the disk.
+     *
+     * @return a number that grows; {@link Protocol#stored} answers with this or a greater one
+     */
+    default long sync() {
+        throw new IllegalStateException("this protocol stores no records");
+    }
+
+    /**
+     * Ends the recovery of a {@linkplain Protocol#resume resumed} protocol: everything that was ever acknowledged is delivered. The view is the last
+     * entry of the epoch, has the next index of the log, and says which members continue. The protocol delivers nothing more, but answers frames
+     * until it is closed.
+     */
+    default void resumed(View view) {
+        throw new IllegalStateException("this protocol was not resumed");
+    }
+}

@@ -1,0 +1,25 @@
+package org.consort.spi.replication;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A change of a service's state.
+ *
+ * @param whole true for the whole new state, false for the difference to the last one; without bytes, nothing has changed
+ * @param bytes the bytes that the object wrote
+ */
+public record StateChange(boolean whole, ByteBuffer bytes) {
+
+    /** Nothing changed. */
+    public static final StateChange NONE =
+            new StateChange(false, ByteBuffer.allocate(0).asReadOnlyBuffer());
+
+    /** Maximum size of a change, in bytes. */
+    public static final int BYTES = 16 << 20;
+
+    /** The bytes. Each call returns a buffer with its own position. */
+    @Override
+    public ByteBuffer bytes() {
+        return bytes.asReadOnlyBuffer();
+    }
+}

@@ -1,0 +1,96 @@
+package org.consort.spi.transport;
+
+import org.consort.MemberId;
+
+/**
+ * Authenticates the other end of a link during the transport's handshake: it must belong to the group. The transport carries the tokens and obeys the
+ * result; it knows nothing of keys. Thread-safe.
+ *
+ * <p>An exchange has four tokens. The dialling side sends its {@link Dialled#opening} with its handshake, and receives the other side's
+ * {@link Accepted#challenge}. It sends a {@link Dialled#proof}, and receives the response with the other side's {@link Accepted#confirmation}. The
+ * dialled side reveals nothing about the group, in particular no member's name, before it has checked the proof. The dialling side ignores a response
+ * until it has checked the confirmation.
+ */
+public interface LinkAuthenticator {
+
+    /** Maximum size of a token, in bytes. A transport allocates no memory for a longer one. */
+    int TOKEN_LIMIT = 8 * 1024;
+
+    /** Starts an exchange on the dialling side. */
+    Dialled dial();
+
+    /**
+     * Starts an exchange on the dialled side.
+     *
+     * @param opening the dialling side's first token
+     * @throws Denied if the token is invalid, or has another security level
+     */
+    Accepted accept(byte[] opening) throws Denied;
+
+    /** An exchange on the dialling side. Must be used by one thread at a time. */
+    interface Dialled {
+
+        /** The token that is sent with the handshake. */
+        byte[] opening();
+
+        /**
+         * The response to a challenge.
+         *
+         * @param hello the exact bytes that this side has sent in its handshake: the proof covers them
+         * @throws Denied if the challenge is invalid
+         */
+        byte[] proof(byte[] hello, byte[] challenge) throws Denied;
+
+        /**
+         * Checks the member that has responded.
+         *
+         * @param who the member that has responded
+         * @param answer the exact bytes of its response
+         * @throws Denied if it does not belong to the group, or is another member than it claims
+         */
+        void confirmed(MemberId who, byte[] answer, byte[] confirmation) throws Denied;
+
+        /** The link to this member is up. Called on the channel's thread, right before {@link ChannelHandler#linkUp}. */
+        void stands(MemberId peer);
+    }
+
+    /** An exchange on the dialled side. Must be used by one thread at a time. */
+    interface Accepted {
+
+        /** The challenge for the dialling side. */
+        byte[] challenge();
+
+        /**
+         * Checks the member that has dialled.
+         *
+         * @param from the member that it claims to be
+         * @param hello the exact bytes of its handshake
+         * @throws Denied if it does not belong to the group, or is another member than it claims
+         */
+        void proven(MemberId from, byte[] hello, byte[] proof) throws Denied;
+
+        /**
+         * The token that is sent with the response.
+         *
+         * @param answer the exact bytes of this side's response
+         */
+        byte[] confirmation(byte[] answer);
+
+        /** The link from this member is up. Called on the channel's thread, right before {@link ChannelHandler#inboundUp}. */
+        void stands(MemberId peer);
+    }
+
+    /** The other end of the link does not belong to the group. */
+    final class Denied extends Exception {
+        private static final long serialVersionUID = 1;
+
+        /**
+         * Creates an exception with a reason.
+         *
+         * @param why a message for operators; it is logged at this node, and never sent to the other side
+         */
+        public Denied(String why) {
+            super(why, null, false, false);
+        }
+    }
+}
