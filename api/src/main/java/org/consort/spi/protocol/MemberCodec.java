@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
+import org.consort.spi.MalformedException;
 
 /**
  * The wire format of members: {@code ordinal 4 | id | addresses | properties}. An id is {@code name | incarnation 8}. Addresses and properties are
@@ -31,9 +33,9 @@ public final class MemberCodec {
     /**
      * Reads a list of members, which begins with their number.
      *
-     * @throws BadFrameException if there are more than the limit, or one is invalid
+     * @throws MalformedException if there are more than the limit, or one is invalid
      */
-    public static List<Member> readAll(Reader in, int limit) {
+    public static List<Member> readAll(ByteReader in, int limit) {
         int count = in.count(limit, LEAST_BYTES);
         List<Member> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -53,16 +55,16 @@ public final class MemberCodec {
     /**
      * Reads a member.
      *
-     * @throws BadFrameException if it is invalid
+     * @throws MalformedException if it is invalid
      */
-    public static Member read(Reader in) {
+    public static Member read(ByteReader in) {
         int ordinal = in.getOrdinal();
         MemberId id = in.getId();
         Map<String, String> addresses = in.getTexts();
         return new Member(ordinal, id, addresses, in.getTexts());
     }
 
-    /** Appends a member's identity; {@link Reader#getId} reads it. */
+    /** Appends a member's identity; {@link ByteReader#getId} reads it. */
     public static void writeId(Frame frame, MemberId id) {
         writeText(frame, id.name());
         frame.putLong(id.incarnation());

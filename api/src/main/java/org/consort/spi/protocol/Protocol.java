@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 
 /**
@@ -20,7 +21,7 @@ import org.consort.spi.Slab;
  *
  * <p>A protocol has no thread, clock, timer, lock, socket, logger or random source. It gets the time as an argument, acts only through the
  * {@link ProtocolContext}, and names its next deadline. So the same class runs in the simulator and in production. Every method is called on the group's thread.
- * Frames from others are not trusted: for an invalid one the protocol throws {@link BadFrameException}, and its state must not change.
+ * Frames from others are not trusted: for an invalid one the protocol throws {@link MalformedException}, and its state must not change.
  *
  * <p>The host detects failures. It tells the protocol which members to suspect; the protocol must not suspect a member because it is silent.
  */
@@ -42,7 +43,7 @@ public interface Protocol {
     /**
      * Handles a frame of this protocol and epoch.
      *
-     * @throws BadFrameException if it is malformed; nothing has changed then
+     * @throws MalformedException if it is malformed; nothing has changed then
      */
     void frame(MemberId from, Slab slab, int offset, int length, long nowNanos);
 

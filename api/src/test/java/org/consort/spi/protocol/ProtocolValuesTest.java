@@ -12,6 +12,7 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +58,7 @@ class ProtocolValuesTest {
 
     @Test
     void a_bad_frame_costs_no_stack_trace() {
-        BadFrameException bad = new BadFrameException("length 7 is beyond the frame");
+        MalformedException bad = new MalformedException("length 7 is beyond the frame");
 
         assertEquals("length 7 is beyond the frame", bad.getMessage());
         assertEquals(0, bad.getStackTrace().length);

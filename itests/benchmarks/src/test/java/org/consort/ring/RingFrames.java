@@ -8,11 +8,11 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -71,7 +71,7 @@ public class RingFrames {
         // The blocks of the last frame are still held.
         Slab slab = received[(int) (number / BLOCKS) % received.length];
         out.writeTo(slab.bytes().duplicate());
-        frames.take(new Reader(slab, 0, out.length()));
+        frames.take(new ByteReader(slab, 0, out.length()));
         number += BLOCKS;
         if (sink.last != number) {
             throw new IllegalStateException(sink.last + " blocks were delivered of " + number);

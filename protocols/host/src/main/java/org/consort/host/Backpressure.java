@@ -5,7 +5,7 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.peers.Peer;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
+import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,6 +110,6 @@ final class Backpressure {
     }
 
     private void tell(long nowNanos) {
-        local.sender.toMembers(FrameKind.SLOW, new FrameWriter().int8(lagging ? 1 : 0), nowNanos);
+        local.sender.toMembers(FrameKind.SLOW, new ByteWriter().putByte(lagging ? 1 : 0), nowNanos);
     }
 }

@@ -20,10 +20,10 @@ import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.storage.LastViewFile;
 import org.consort.host.wire.CrashReport;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.LastView;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -188,7 +188,7 @@ final class CrashReports {
     }
 
     private void tell(CrashReport report, Collection<Peer> to, long nowNanos) {
-        FrameWriter body = report.write(new FrameWriter());
+        ByteWriter body = report.write(new ByteWriter());
         for (Peer peer : to) {
             if (peer.outUp) {
                 local.sender.send(peer.id, FrameKind.CRASH_REPORT, body, nowNanos);
@@ -199,13 +199,13 @@ final class CrashReports {
     // ---- reports of others
 
     /** The dead member's node has returned, or another member passes a report on. */
-    void heard(MemberId from, Reader in, long nowNanos) {
+    void heard(MemberId from, ByteReader in, long nowNanos) {
         CrashReport report = CrashReport.read(in);
         in.atEnd();
         Peer sender = local.peers.find(from);
         boolean isOwn = from.equals(report.member()) || from.succeeds(report.member());
         if (!isOwn && (sender == null || !sender.member)) {
-            throw new BadFrameException(
+            throw new MalformedException(
                     "a crash report of " + report.member() + " from " + from + ", which is no member");
         }
         Peer reported = local.peers.find(report.member());
@@ -223,11 +223,11 @@ final class CrashReports {
 
     /** The reporter of the dead member's process has sent this. */
     void reported(MemberId dead, byte[] content, long nowNanos) {
-        Reader in = Reader.of(content);
+        ByteReader in = ByteReader.of(content);
         CrashReport report = CrashReport.read(in);
         in.atEnd();
         if (!report.member().equals(dead)) {
-            throw new BadFrameException("a crash report of " + report.member() + " in the name of " + dead);
+            throw new MalformedException("a crash report of " + report.member() + " in the name of " + dead);
         }
         take(report, nowNanos);
     }
@@ -392,7 +392,7 @@ final class CrashReports {
         addresses.removeIf(String::isEmpty);
         byte[] message = new byte[0];
         try {
-            byte[] content = report.write(new FrameWriter()).toBytes();
+            byte[] content = report.write(new ByteWriter()).toBytes();
             message = local.paths.main().channel.crashReport(content).orElse(message);
         } catch (IllegalStateException e) {
             warnOnce("its crash report can't be signed: " + e.getMessage());

@@ -12,8 +12,8 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.peers.Peer;
 import org.consort.host.runtime.InvariantViolation;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 
@@ -90,7 +90,7 @@ final class DutyCycle {
     private void earlyFrame(FrameOrigin frame, Slab slab, int offset, int length) {
         try {
             protocolFrame(frame, slab, offset, length);
-        } catch (BadFrameException e) {
+        } catch (MalformedException e) {
             local.host.counters().add(Count.FRAMES_BAD);
         }
     }

@@ -24,7 +24,7 @@ import org.consort.host.wire.ForceFrame.Done;
 import org.consort.host.wire.ForceFrame.Go;
 import org.consort.host.wire.ForceFrame.Offer;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
@@ -126,8 +126,8 @@ final class ForcedStackChange {
         begun.untilNanos = local.now() + timeoutNanos();
         task = begun;
         begun.submissionsWait |= local.orderingWatchdog.hasStopped(local.now());
-        FrameWriter ask = new ForceFrame.Ask(begun.token, local.view().line(), begun.submissionsWait, begun.stack)
-                .write(new FrameWriter());
+        ByteWriter ask = new ForceFrame.Ask(begun.token, local.view().line(), begun.submissionsWait, begun.stack)
+                .write(new ByteWriter());
         for (Peer peer : local.peers.all()) {
             boolean asks = peer.member || local.recovery.isSeeking();
             if (asks && peer.outUp && !peer.crashed) {
@@ -420,6 +420,6 @@ final class ForcedStackChange {
     }
 
     private void send(MemberId to, ForceFrame frame) {
-        local.sender.send(to, FrameKind.FORCE, frame.write(new FrameWriter()), local.now());
+        local.sender.send(to, FrameKind.FORCE, frame.write(new ByteWriter()), local.now());
     }
 }

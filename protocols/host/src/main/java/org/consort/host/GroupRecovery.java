@@ -13,14 +13,14 @@ import org.consort.host.epochs.ResolvedStack;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.RecoveryAnnouncement;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,7 +178,7 @@ final class GroupRecovery implements RecoveringEpoch.Owner {
             for (int i = 0; i < found.size(); i++) {
                 goOn(found.get(i), i == found.size() - 1);
             }
-        } catch (BadFrameException e) {
+        } catch (MalformedException e) {
             local.finish(
                     End.FAILED,
                     "the records in " + local.storage.disk().where() + " are whole, but make no sense: "
@@ -242,7 +242,7 @@ final class GroupRecovery implements RecoveringEpoch.Owner {
     private void say(long nowNanos) {
         List<Long> epochs =
                 recoveringEpochs.stream().map(RecoveringEpoch::epoch).toList();
-        FrameWriter body = new RecoveryAnnouncement(local.joiner.introduction(), epochs).write(new FrameWriter());
+        ByteWriter body = new RecoveryAnnouncement(local.joiner.introduction(), epochs).write(new ByteWriter());
         for (Peer peer : local.peers.all()) {
             if (peer.outUp) {
                 local.sender.send(peer.id, FrameKind.RECOVERY_ANNOUNCEMENT, body, nowNanos);
@@ -251,11 +251,11 @@ final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /** A process announces that it has the log of its member. */
-    void heard(MemberId from, NetworkPath path, Reader in, long nowNanos) {
+    void heard(MemberId from, NetworkPath path, ByteReader in, long nowNanos) {
         RecoveryAnnouncement announcement = RecoveryAnnouncement.read(in);
         Member is = announcement.who();
         if (!is.id().equals(from)) {
-            throw new BadFrameException("a recovery announcement of " + is.id() + " sent by " + from);
+            throw new MalformedException("a recovery announcement of " + is.id() + " sent by " + from);
         }
         trigger.met(is, nowNanos);
         if (recoveringEpochs.isEmpty()) {

@@ -16,11 +16,11 @@ import org.consort.host.models.StateMachines;
 import org.consort.host.runtime.PrivateDirectory;
 import org.consort.host.transfer.Spool;
 import org.consort.host.transfer.StreamFraming;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.ViewCodec;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.model.Snapshot;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,11 +67,11 @@ final class GroupSnapshot {
 
     /** The whole replicated state of a member as it is now. Group's thread. */
     static GroupSnapshot of(LocalMember local) {
-        FrameWriter duplicates = new FrameWriter();
+        ByteWriter duplicates = new ByteWriter();
         local.applier.duplicates().write(duplicates);
         local.applier.submissionIds().write(duplicates);
         local.applier.lineage().write(duplicates);
-        FrameWriter vote = new FrameWriter();
+        ByteWriter vote = new ByteWriter();
         local.stackChange.write(vote);
         Head head = new Head(
                 local.membership.epoch(),
@@ -138,13 +138,13 @@ final class GroupSnapshot {
     }
 
     private byte[] head() {
-        FrameWriter out = new FrameWriter().int8(VERSION).int64(head.epoch()).int64(head.lastIndex());
+        ByteWriter out = new ByteWriter().putByte(VERSION).putLong(head.epoch()).putLong(head.lastIndex());
         ProtocolStack stack = head.stack();
-        out.text(stack.protocol()).text(stack.transport()).map(stack.settings());
+        out.putText(stack.protocol()).putText(stack.transport()).putTexts(stack.settings());
         ViewCodec.write(out, head.view());
-        out.bytes(head.vote()).bytes(head.duplicates());
-        out.int32(head.partials().size());
-        head.partials().forEach(p -> out.int32(p.ordinal()).int32(p.whole()).int32(p.received()));
+        out.putBytes(head.vote()).putBytes(head.duplicates());
+        out.putInt(head.partials().size());
+        head.partials().forEach(p -> out.putInt(p.ordinal()).putInt(p.whole()).putInt(p.received()));
         ViewCodec.texts(out, models.stream().map(Part::name).toList());
         return out.toBytes();
     }
@@ -184,8 +184,8 @@ final class GroupSnapshot {
             InputStream headPart = StreamFraming.from(in);
             byte[] bytes = headPart.readNBytes(HEAD_LIMIT_BYTES);
             StreamFraming.skip(headPart);
-            return readHead(Reader.of(bytes), in, new ArrayList<>());
-        } catch (BadFrameException e) {
+            return readHead(ByteReader.of(bytes), in, new ArrayList<>());
+        } catch (MalformedException e) {
             throw new IOException("the snapshot makes no sense: " + e.getMessage(), e);
         }
     }
@@ -197,7 +197,7 @@ final class GroupSnapshot {
             byte[] bytes = headPart.readNBytes(HEAD_LIMIT_BYTES);
             StreamFraming.skip(headPart);
             List<String> names = new ArrayList<>();
-            Head head = readHead(Reader.of(bytes), in, names);
+            Head head = readHead(ByteReader.of(bytes), in, names);
             for (String name : names) {
                 StateMachines.Model model = models.all().stream()
                         .filter(candidate -> candidate.name().equals(name))
@@ -208,12 +208,12 @@ final class GroupSnapshot {
                 StreamFraming.skip(part);
             }
             return head;
-        } catch (BadFrameException e) {
+        } catch (MalformedException e) {
             throw new IOException("the snapshot makes no sense: " + e.getMessage(), e);
         }
     }
 
-    private static Head readHead(Reader head, InputStream in, List<String> names) throws IOException {
+    private static Head readHead(ByteReader head, InputStream in, List<String> names) throws IOException {
         int version = head.getByte();
         if (version != VERSION) {
             throw new IOException("a snapshot of version " + version + "; this node reads " + VERSION);

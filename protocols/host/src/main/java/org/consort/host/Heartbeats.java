@@ -4,8 +4,8 @@ import org.consort.View;
 import org.consort.host.log.Lineage;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.Heartbeat;
+import org.consort.spi.ByteWriter;
 
 /** Sends heartbeats to all nodes that this member is linked with, unless other frames already show that it is alive. Group's thread. */
 final class Heartbeats {
@@ -30,10 +30,10 @@ final class Heartbeats {
                 peer.lastHeartbeatNanos = nowNanos;
                 if (peer.departed || peer.toldSuspect) {
                     // It may have forgotten this member and closed its link to here. Without that link it can't answer.
-                    FrameWriter address = new FrameWriter().text(peer.path.address);
+                    ByteWriter address = new ByteWriter().putText(peer.path.address);
                     local.sender.send(peer.id, FrameKind.APPROACH, address, nowNanos);
                 }
-                local.sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new FrameWriter()), nowNanos);
+                local.sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), nowNanos);
             }
         }
     }
@@ -42,7 +42,7 @@ final class Heartbeats {
     void hasten() {
         for (Peer peer : local.peers.members()) {
             if (peer.outUp) {
-                local.sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new FrameWriter()), local.now());
+                local.sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), local.now());
             }
         }
     }

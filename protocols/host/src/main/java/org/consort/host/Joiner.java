@@ -21,9 +21,9 @@ import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.transport.ChannelHandler.Refusal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -241,8 +241,7 @@ final class Joiner {
                     List.copyOf(remembered()),
                     seed.round,
                     offers());
-            local.sender.send(
-                    seed.id.orElseThrow(), FrameKind.JOIN_REQUEST, request.write(new FrameWriter()), nowNanos);
+            local.sender.send(seed.id.orElseThrow(), FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
         }
     }
 

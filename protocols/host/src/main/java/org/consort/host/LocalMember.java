@@ -33,7 +33,7 @@ import org.consort.host.runtime.TimerQueue;
 import org.consort.host.storage.DivergenceLog;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
 import org.slf4j.Logger;
@@ -337,7 +337,7 @@ final class LocalMember {
     void announcePause(long mostNanos) {
         if (!transportUpdate.isGoing()) {
             // The others already expect this member to be away for longer.
-            sender.toMembers(FrameKind.PAUSE, new FrameWriter().int64(mostNanos), now());
+            sender.toMembers(FrameKind.PAUSE, new ByteWriter().putLong(mostNanos), now());
         }
     }
 

@@ -23,9 +23,9 @@ import org.consort.host.runtime.InvariantViolation;
 import org.consort.host.runtime.Listeners;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Reader;
 
 /**
  * Applies every entry of the log once, in order, to this member's models: the replicated state of a group at one member. Group's thread.
@@ -39,7 +39,7 @@ final class LogApplier {
         void tally(Slab slab, int offset, int length, long index);
 
         /** A proposal of another stack, or an answer to one. The payload is borrowed. */
-        void stack(Reader payload, Member origin, long index);
+        void stack(ByteReader payload, Member origin, long index);
     }
 
     private final MemberId self;
@@ -114,7 +114,7 @@ final class LogApplier {
     }
 
     /** Takes over both tables and the lineage. */
-    void adoptDuplicates(Reader tables) {
+    void adoptDuplicates(ByteReader tables) {
         duplicates().read(tables);
         submissionIds.read(tables);
         lineage.read(tables);
@@ -248,7 +248,8 @@ final class LogApplier {
             }
             case Entries.FRAGMENT -> fragment(block, at, index, delivery);
             case Entries.TALLY -> hostEntries.tally(block.slab(), payload, length, index);
-            case Entries.STACK -> hostEntries.stack(new Reader(block.slab(), payload, length), origin(block), index);
+            case Entries.STACK ->
+                hostEntries.stack(new ByteReader(block.slab(), payload, length), origin(block), index);
             case Entries.BARRIER -> {
                 // Its submitter only needs to know that it was delivered.
             }

@@ -12,14 +12,14 @@ import org.consort.host.network.TransportAddress;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.ForceFrame;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
 import org.consort.host.wire.MemberReport;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.CrashEvidence;
@@ -104,15 +104,15 @@ final class MemberChannelHandler implements ChannelHandler {
                 peer.heard();
             }
             if (length < FrameKind.HEADER) {
-                throw new BadFrameException("a frame of " + length + " bytes");
+                throw new MalformedException("a frame of " + length + " bytes");
             }
             if (slab.bytes().get(offset) == FrameKind.PROTOCOL) {
                 FrameOrigin frame = new FrameOrigin(from, slab.bytes().getInt(offset + 1), on);
                 to.dutyCycle.protocolFrame(frame, slab, offset + FrameKind.HEADER, length - FrameKind.HEADER);
             } else {
-                hostFrame(to, new From(from, on), new Reader(slab, offset, length), slab);
+                hostFrame(to, new From(from, on), new ByteReader(slab, offset, length), slab);
             }
-        } catch (BadFrameException e) {
+        } catch (MalformedException e) {
             host.counters().add(Count.FRAMES_BAD);
             LOG.debug("group={} from={} bad frame: {}", to.name(), from, e.getMessage());
         } catch (Exception | Error e) {
@@ -123,7 +123,7 @@ final class MemberChannelHandler implements ChannelHandler {
     /** Who sent a frame, and on which network path. */
     private record From(MemberId id, NetworkPath path) {}
 
-    private static void hostFrame(LocalMember to, From sender, Reader in, Slab slab) {
+    private static void hostFrame(LocalMember to, From sender, ByteReader in, Slab slab) {
         MemberId from = sender.id();
         int kind = in.getByte();
         in.getInt(); // The epoch, which only protocols' frames need.
@@ -156,7 +156,7 @@ final class MemberChannelHandler implements ChannelHandler {
         }
     }
 
-    private static void transferFrame(StateReceiver coming, int kind, Reader in, Slab slab) {
+    private static void transferFrame(StateReceiver coming, int kind, ByteReader in, Slab slab) {
         switch (kind) {
             case FrameKind.BEGIN -> coming.begin(in);
             case FrameKind.CHUNK -> coming.chunk(in, slab);
@@ -173,7 +173,7 @@ final class MemberChannelHandler implements ChannelHandler {
                 now + 3 * to.host.settings().timing().suspicionNanos());
     }
 
-    private static void peerFrame(LocalMember to, Peer peer, int kind, Reader in) {
+    private static void peerFrame(LocalMember to, Peer peer, int kind, ByteReader in) {
         long now = to.now();
         switch (kind) {
             case FrameKind.HEARTBEAT -> heartbeat(to, peer, Heartbeat.read(in), now);
@@ -184,7 +184,7 @@ final class MemberChannelHandler implements ChannelHandler {
                 in.atEnd();
                 peer.away = most > 0;
                 pause(to, peer, most, now);
-                to.sender.send(peer.id, FrameKind.AWAY_HEARD, new FrameWriter().int64(token), now);
+                to.sender.send(peer.id, FrameKind.AWAY_HEARD, new ByteWriter().putLong(token), now);
             }
             case FrameKind.AWAY_HEARD -> to.transportUpdate.acknowledged(peer.id, in.getLong());
             case FrameKind.SUSPECT -> to.suspicions.notice(peer, in, now);
@@ -200,7 +200,7 @@ final class MemberChannelHandler implements ChannelHandler {
             case FrameKind.FORCE -> to.forcedChange.heard(peer, ForceFrame.read(in));
             case FrameKind.YIELD_ASK -> to.merge.asked(peer, Heartbeat.read(in), now);
             case FrameKind.YIELD_GRANT -> to.merge.granted(peer, in, now);
-            default -> throw new BadFrameException("frames of kind " + kind + " are not known");
+            default -> throw new MalformedException("frames of kind " + kind + " are not known");
         }
     }
 
@@ -378,7 +378,7 @@ final class MemberChannelHandler implements ChannelHandler {
         try {
             event.to(to);
             to.dutyCycle.end();
-        } catch (BadFrameException e) {
+        } catch (MalformedException e) {
             host.counters().add(Count.FRAMES_BAD);
         } catch (Exception | Error e) {
             failed(to, what, e);

@@ -8,8 +8,8 @@ import org.consort.MemberId;
 import org.consort.host.metrics.PauseHistogram;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.MemberReport;
+import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +59,7 @@ final class MemberStatistics {
                 Heard last = heard.get(peer.id);
                 long echo = last == null ? 0 : last.report().clock() + nowNanos - last.atNanos();
                 local.sender.send(
-                        peer.id, FrameKind.MEMBER_REPORT, own(nowNanos, echo).write(new FrameWriter()), nowNanos);
+                        peer.id, FrameKind.MEMBER_REPORT, own(nowNanos, echo).write(new ByteWriter()), nowNanos);
             }
         }
         show();
@@ -85,7 +85,7 @@ final class MemberStatistics {
 
     /** This member has failed. Without the reason, the others would only see a crash. */
     void tellFailure(String why) {
-        FrameWriter body = new FrameWriter().text(oneLine(why));
+        ByteWriter body = new ByteWriter().putText(oneLine(why));
         for (Peer peer : local.peers.members()) {
             if (peer.outUp) {
                 local.sender.send(peer.id, FrameKind.FAILURE, body, local.now());

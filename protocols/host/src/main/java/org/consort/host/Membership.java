@@ -22,6 +22,7 @@ import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.Peer;
 import org.consort.host.runtime.Environment;
 import org.consort.host.storage.EpochLog;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
@@ -29,7 +30,6 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 import org.slf4j.Logger;
@@ -206,8 +206,8 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
             return missing;
         }
         adoptedEpoch = head.epoch();
-        local.stackChange.read(Reader.of(head.vote()));
-        local.applier.adoptDuplicates(Reader.of(head.duplicates()));
+        local.stackChange.read(ByteReader.of(head.vote()));
+        local.applier.adoptDuplicates(ByteReader.of(head.duplicates()));
         local.applier.reassembler().restore(head.partials());
         local.applier.begin(head.view(), head.lastIndex());
         host.counters().add(Count.TRANSFERS_RECEIVED);
@@ -563,11 +563,11 @@ final class Membership implements EpochListener, LogApplier.HostEntries {
     @Override
     public void tally(Slab slab, int offset, int length, long index) {
         int own = local.phase() == LocalMember.Phase.MEMBER ? local.ordinal() : -1;
-        local.applier.models().tallied(local.votes.tallied(new Reader(slab, offset, length), own), index);
+        local.applier.models().tallied(local.votes.tallied(new ByteReader(slab, offset, length), own), index);
     }
 
     @Override
-    public void stack(Reader payload, Member origin, long index) {
+    public void stack(ByteReader payload, Member origin, long index) {
         local.stackChange.entry(payload, origin, index);
     }
 }

@@ -14,9 +14,9 @@ import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.Heartbeat;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -121,11 +121,11 @@ final class PartitionMerge {
 
     /** Heartbeats can be old: their sender may have died since, and the others too. Only an answer shows that the group's state is there. */
     private void askToYield(Peer to, long nowNanos) {
-        local.sender.send(to.id, FrameKind.YIELD_ASK, ours(to).write(new FrameWriter()), nowNanos);
+        local.sender.send(to.id, FrameKind.YIELD_ASK, ours(to).write(new ByteWriter()), nowNanos);
     }
 
     private void say(Peer to, long nowNanos) {
-        local.sender.send(to.id, FrameKind.HEARTBEAT, ours(to).write(new FrameWriter()), nowNanos);
+        local.sender.send(to.id, FrameKind.HEARTBEAT, ours(to).write(new ByteWriter()), nowNanos);
     }
 
     /** Another line, or another side of this one. */
@@ -227,12 +227,12 @@ final class PartitionMerge {
         // The answer needs the digest of the asker's view. No heartbeat may have named that view yet.
         from.toldLine = theirs.line();
         from.toldNumber = theirs.number();
-        FrameWriter grant = ours(from).write(new FrameWriter().int64(theirs.line()));
+        ByteWriter grant = ours(from).write(new ByteWriter().putLong(theirs.line()));
         local.sender.send(from.id, FrameKind.YIELD_GRANT, grant, nowNanos);
     }
 
     /** A member of a side that prevails allows this one to yield. Meanwhile this side may have changed, or promised not to. */
-    void granted(Peer from, Reader in, long nowNanos) {
+    void granted(Peer from, ByteReader in, long nowNanos) {
         long line = in.getLong();
         Heartbeat theirs = Heartbeat.read(in);
         if (local.phase() != LocalMember.Phase.MEMBER || local.isLeaving()) {
@@ -317,9 +317,9 @@ final class PartitionMerge {
 
     /** A link to a node that isn't a member is up. That node has to link back before it can answer. */
     void linked(Peer peer, long nowNanos) {
-        local.sender.send(peer.id, FrameKind.APPROACH, new FrameWriter().text(peer.path.address), nowNanos);
+        local.sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path.address), nowNanos);
         local.sender.send(
-                peer.id, FrameKind.HEARTBEAT, local.heartbeats.to(peer).write(new FrameWriter()), nowNanos);
+                peer.id, FrameKind.HEARTBEAT, local.heartbeats.to(peer).write(new ByteWriter()), nowNanos);
     }
 
     /** The others have formed a view without this member. They may have closed their links to it, and have to link back to tell it. */

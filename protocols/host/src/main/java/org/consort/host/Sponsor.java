@@ -15,14 +15,14 @@ import org.consort.host.peers.Peer;
 import org.consort.host.peers.RejoinBackoff;
 import org.consort.host.transfer.Credit;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
 import org.consort.host.wire.JoinResponse.Verdict;
 import org.consort.host.wire.ModuleVersion;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,13 +76,13 @@ final class Sponsor {
     /** A node asks to join. */
     void asked(MemberId from, NetworkPath path, JoinRequest request, long nowNanos) {
         if (!request.joiner().id().equals(from)) {
-            throw new org.consort.spi.protocol.BadFrameException(
+            throw new org.consort.spi.MalformedException(
                     from + " asks for " + request.joiner().id());
         }
         local.peers.lease(from, path, request.address(), nowNanos + leaseNanos);
         local.remainingCopies.asked(request, nowNanos);
         JoinResponse response = isElsewhere(request, path) ? elsewhere() : response(request, nowNanos);
-        boolean sent = local.sender.send(from, FrameKind.JOIN_RESPONSE, response.write(new FrameWriter()), nowNanos);
+        boolean sent = local.sender.send(from, FrameKind.JOIN_RESPONSE, response.write(new ByteWriter()), nowNanos);
         if (!sent && unanswered.size() < UNANSWERED_LIMIT) {
             unanswered.put(from, request);
         }
@@ -293,7 +293,7 @@ final class Sponsor {
     }
 
     /** A joiner has processed part of its transfer. */
-    void credit(MemberId from, Reader in, long nowNanos) {
+    void credit(MemberId from, ByteReader in, long nowNanos) {
         long transfer = in.getLong();
         Credit credit = new Credit(in.getLong(), in.getInt(), in.getLong());
         in.atEnd();
@@ -324,7 +324,7 @@ final class Sponsor {
             end(from);
         }
         if (sender == null || forgotten || another) {
-            local.sender.send(from, FrameKind.ENDED, new FrameWriter().int64(transfer), nowNanos);
+            local.sender.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
             return null;
         }
         sender.heardNanos = nowNanos;
@@ -332,7 +332,7 @@ final class Sponsor {
     }
 
     /** A joiner is ready. It is admitted only if it is not far behind here, since the group's progress depends on all members. */
-    void ready(MemberId from, Reader in, long nowNanos) {
+    void ready(MemberId from, ByteReader in, long nowNanos) {
         long transfer = in.getLong();
         in.atEnd();
         StateSender sender = served(from, transfer, nowNanos);
@@ -344,7 +344,7 @@ final class Sponsor {
                 && local.view().member(from.name()).isEmpty()) {
             if (refusedByProtocol(sender.joiner, local.view()).isPresent()) {
                 // The group's stack has changed since it asked. It will ask again, and get the reason.
-                local.sender.send(from, FrameKind.ENDED, new FrameWriter().int64(transfer), nowNanos);
+                local.sender.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
                 local.crashReports.forget(from);
                 end(from);
                 return;
@@ -382,7 +382,7 @@ final class Sponsor {
     /** A view was installed here. */
     void installed(View view) {
         if (!transfers.isEmpty()) {
-            FrameWriter bytes = new FrameWriter();
+            ByteWriter bytes = new ByteWriter();
             org.consort.host.wire.ViewCodec.write(bytes, view);
             transfers.values().forEach(sender -> sender.view(view, bytes.toBytes()));
         }

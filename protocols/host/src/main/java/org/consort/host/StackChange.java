@@ -16,10 +16,10 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.security.GroupSecurity;
 import org.consort.host.security.SecurityLevel;
 import org.consort.host.wire.Entries;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.StackEntry;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,10 +96,10 @@ final class StackChange {
     }
 
     /** The log has an entry that {@code origin} submitted. The payload is borrowed. */
-    void entry(Reader in, Member origin, long index) {
+    void entry(ByteReader in, Member origin, long index) {
         try {
             take(StackEntry.read(in), origin, index);
-        } catch (BadFrameException e) {
+        } catch (MalformedException e) {
             // The same bytes are refused by the same rule at every member, so the replicas stay equal.
             local.host.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
         }
@@ -278,7 +278,7 @@ final class StackChange {
     }
 
     private CompletableFuture<Outcome> submit(StackEntry entry) {
-        ByteBuffer bytes = ByteBuffer.wrap(entry.write(new FrameWriter()).toBytes());
+        ByteBuffer bytes = ByteBuffer.wrap(entry.write(new ByteWriter()).toBytes());
         return local.submissions.submit(Entries.STACK, Entries.MESSAGE_TARGET, bytes, Delivery.ATOMIC);
     }
 
@@ -290,11 +290,11 @@ final class StackChange {
         own.clear();
     }
 
-    void write(FrameWriter out) {
+    void write(ByteWriter out) {
         vote.write(out);
     }
 
-    void read(Reader in) {
+    void read(ByteReader in) {
         vote.read(in);
     }
 }

@@ -19,12 +19,12 @@ import org.consort.host.transfer.Credit;
 import org.consort.host.transfer.LogTail;
 import org.consort.host.transfer.Spool;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.ViewCodec;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,12 +82,12 @@ final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /** The transfer begins. */
-    void begin(Reader in) {
+    void begin(ByteReader in) {
         long number = in.getLong();
         long snapshotBytes = in.getLong();
         in.atEnd();
         if (snapshotBytes <= 0) {
-            throw new BadFrameException("a snapshot of " + snapshotBytes + " bytes");
+            throw new MalformedException("a snapshot of " + snapshotBytes + " bytes");
         }
         heardNanos = local.now();
         if (stream == null) {
@@ -107,7 +107,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /** The sponsor no longer serves a transfer, or never did. */
-    void ended(Reader in) {
+    void ended(ByteReader in) {
         long number = in.getLong();
         in.atEnd();
         if (number == transfer && !restoring) {
@@ -116,7 +116,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /** A chunk came. */
-    void chunk(Reader in, Slab slab) {
+    void chunk(ByteReader in, Slab slab) {
         long number = in.getLong();
         long offset = in.getLong();
         long end = in.getLong();
@@ -133,11 +133,11 @@ final class StateReceiver implements ChunkReceiver.Owner {
 
     @Override
     public void credit(Credit credit) {
-        FrameWriter body = new FrameWriter()
-                .int64(transfer)
-                .int64(credit.offset())
-                .int32(credit.repeats())
-                .int64(credit.repeatFrom());
+        ByteWriter body = new ByteWriter()
+                .putLong(transfer)
+                .putLong(credit.offset())
+                .putInt(credit.repeats())
+                .putLong(credit.repeatFrom());
         local.sender.send(sponsor, FrameKind.CREDIT, body, local.now());
     }
 
@@ -221,7 +221,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
             int entries = body.getInt();
             int length = body.remaining();
             if (entries <= 0 || entries > Block.LIMIT_ENTRIES) {
-                throw new BadFrameException("a block of " + entries + " entries");
+                throw new MalformedException("a block of " + entries + " entries");
             }
             Slab slab = Slab.of(body.slice());
             Optional<String> lost =
@@ -232,14 +232,14 @@ final class StateReceiver implements ChunkReceiver.Owner {
         } else if (record.kind() == LogTail.VIEW) {
             byte[] bytes = new byte[body.remaining()];
             body.get(bytes);
-            View view = ViewCodec.readView(Reader.of(bytes));
+            View view = ViewCodec.readView(ByteReader.of(bytes));
             if (view.contains(local.self)) {
                 arrive(view);
             } else {
                 local.membership.replay(view);
             }
         } else {
-            throw new BadFrameException("a record of kind " + record.kind());
+            throw new MalformedException("a record of kind " + record.kind());
         }
     }
 
@@ -315,7 +315,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
             Peer peer = local.peers.lease(
                     member.id(), local.paths.main(), local.addressOf(member), nowNanos + silenceLimitNanos);
             if (peer.outUp) {
-                FrameWriter body = new FrameWriter().text(peer.path.address);
+                ByteWriter body = new ByteWriter().putText(peer.path.address);
                 local.sender.send(member.id(), FrameKind.APPROACH, body, nowNanos);
             }
             if (!peer.outUp || !peer.inUp) {
@@ -339,7 +339,7 @@ final class StateReceiver implements ChunkReceiver.Owner {
             saidReady = true;
             local.reads.open();
             local.explain("caught up and linked; waiting for the view with this node in it");
-            local.sender.send(sponsor, FrameKind.READY, new FrameWriter().int64(transfer), nowNanos);
+            local.sender.send(sponsor, FrameKind.READY, new ByteWriter().putLong(transfer), nowNanos);
         }
     }
 

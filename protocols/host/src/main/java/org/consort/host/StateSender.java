@@ -10,7 +10,7 @@ import org.consort.host.transfer.Credit;
 import org.consort.host.transfer.LogTail;
 import org.consort.host.transfer.Spool;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,7 +134,7 @@ final class StateSender {
     /** Repeats how long the snapshot is, until the joiner has begun to receive it. */
     void tick() {
         if (stream.isSpooled() && stream.confirmed() == 0) {
-            FrameWriter body = new FrameWriter().int64(transfer).int64(stream.snapshotBytes());
+            ByteWriter body = new ByteWriter().putLong(transfer).putLong(stream.snapshotBytes());
             local.sender.send(joiner.id(), FrameKind.BEGIN, body, local.now());
         }
         stream.pump();

@@ -8,8 +8,8 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,10 +66,10 @@ final class Suspicions {
     }
 
     /** Another member reports which members it suspects. */
-    void notice(Peer from, Reader in, long nowNanos) {
+    void notice(Peer from, ByteReader in, long nowNanos) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES + Long.BYTES);
         if (count > NOTICE_LIMIT) {
-            throw new org.consort.spi.protocol.BadFrameException("a notice of " + count + " suspects");
+            throw new org.consort.spi.MalformedException("a notice of " + count + " suspects");
         }
         List<MemberId> suspects = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -104,8 +104,8 @@ final class Suspicions {
             return;
         }
         noticed = !suspects.isEmpty();
-        FrameWriter body = new FrameWriter().int32(suspects.size());
-        suspects.forEach(peer -> body.memberId(peer.id));
+        ByteWriter body = new ByteWriter().putInt(suspects.size());
+        suspects.forEach(peer -> body.putId(peer.id));
         local.sender.toMembers(FrameKind.SUSPECT, body, nowNanos);
     }
 

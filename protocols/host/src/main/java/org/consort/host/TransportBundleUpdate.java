@@ -9,7 +9,7 @@ import org.consort.MemberId;
 import org.consort.host.network.ReplaceableChannel;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
+import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,9 +69,9 @@ final class TransportBundleUpdate {
     private void tell(long now) {
         for (Peer peer : local.peers.all()) {
             if (concerns(peer) && peer.outUp) {
-                FrameWriter body = new FrameWriter()
-                        .int64(token)
-                        .int64(local.host.settings().replaceNanos());
+                ByteWriter body = new ByteWriter()
+                        .putLong(token)
+                        .putLong(local.host.settings().replaceNanos());
                 local.sender.send(peer.id, FrameKind.AWAY, body, now);
             }
         }
@@ -142,7 +142,7 @@ final class TransportBundleUpdate {
     void linked(MemberId peer) {
         if (wasAway && going.isEmpty()) {
             local.sender.send(
-                    peer, FrameKind.AWAY, new FrameWriter().int64(token).int64(0), local.now());
+                    peer, FrameKind.AWAY, new ByteWriter().putLong(token).putLong(0), local.now());
         }
     }
 

@@ -10,9 +10,9 @@ import java.util.Map;
 import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.host.wire.Entries;
-import org.consort.host.wire.FrameWriter;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.Protocol;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.protocol.Tally;
 
 /**
@@ -68,7 +68,7 @@ final class VoteAnswers {
     }
 
     /** The log has a tally. */
-    Tally tallied(Reader in, int ownOrdinal) {
+    Tally tallied(ByteReader in, int ownOrdinal) {
         Tally tally = read(in);
         if (tally.answers().containsKey(ownOrdinal)) {
             open.remove(tally.ballot());
@@ -109,18 +109,18 @@ final class VoteAnswers {
     }
 
     static byte[] write(Tally tally) {
-        FrameWriter out =
-                new FrameWriter().int64(tally.ballot()).int32(tally.answers().size());
+        ByteWriter out =
+                new ByteWriter().putLong(tally.ballot()).putInt(tally.answers().size());
         List<Integer> ordinals = new ArrayList<>(tally.answers().keySet());
         ordinals.sort(null);
         for (int ordinal : ordinals) {
             ByteBuffer answer = tally.answers().get(ordinal);
-            out.int32(ordinal).bytes(answer == null ? ByteBuffer.allocate(0) : answer);
+            out.putInt(ordinal).putBytes(answer == null ? ByteBuffer.allocate(0) : answer);
         }
         return out.toBytes();
     }
 
-    static Tally read(Reader in) {
+    static Tally read(ByteReader in) {
         long ballot = in.getLong();
         int count = in.count(Integer.MAX_VALUE, 2 * Integer.BYTES);
         Map<Integer, ByteBuffer> answers = new LinkedHashMap<>();

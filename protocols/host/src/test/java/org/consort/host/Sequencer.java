@@ -11,17 +11,17 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.ViewCodec;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.transport.Channel.Offer;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +74,7 @@ public final class Sequencer implements Protocol {
     private final Map<Integer, Long> lastOf = new TreeMap<>();
     private final Map<MemberId, Long> synced = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> later = new ArrayDeque<>();
-    private final Map<MemberId, ArrayDeque<FrameWriter>> unsent = new LinkedHashMap<>();
+    private final Map<MemberId, ArrayDeque<ByteWriter>> unsent = new LinkedHashMap<>();
     private @Nullable View view;
     private long nextNumber = 1;
     private long nextIndex;
@@ -119,11 +119,12 @@ public final class Sequencer implements Protocol {
     }
 
     private void hand(long number, Block block) {
-        FrameWriter data = new FrameWriter().int8(DATA).int64(view().number()).int64(number);
-        data.int8(block.level().ordinal()).int32(block.entries()).bytes(block.bytes());
+        ByteWriter data =
+                new ByteWriter().putByte(DATA).putLong(view().number()).putLong(number);
+        data.putByte(block.level().ordinal()).putInt(block.entries()).putBytes(block.bytes());
         MemberId to = sequencerView.leader(view());
         if (to.equals(self)) {
-            later.add(() -> data(self, Reader.of(data.toBytes())));
+            later.add(() -> data(self, ByteReader.of(data.toBytes())));
         } else {
             send(to, data);
         }
@@ -133,13 +134,13 @@ public final class Sequencer implements Protocol {
         return sequencerView.leader(view()).equals(self);
     }
 
-    private void send(MemberId to, FrameWriter body) {
+    private void send(MemberId to, ByteWriter body) {
         unsent.computeIfAbsent(to, id -> new ArrayDeque<>()).add(body);
         push(to);
     }
 
     private void push(MemberId to) {
-        ArrayDeque<FrameWriter> waiting = java.util.Objects.requireNonNull(unsent.get(to));
+        ArrayDeque<ByteWriter> waiting = java.util.Objects.requireNonNull(unsent.get(to));
         while (!waiting.isEmpty()
                 && sink.send(to, sink.frame().putCopy(waiting.element().buffer())) != Offer.BUSY) {
             waiting.remove();
@@ -148,7 +149,7 @@ public final class Sequencer implements Protocol {
 
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
-        Reader in = new Reader(slab, offset, length);
+        ByteReader in = new ByteReader(slab, offset, length);
         if (!view().contains(from) || out) {
             return;
         }
@@ -162,12 +163,12 @@ public final class Sequencer implements Protocol {
                 sequencerView.joining(ViewCodec.readMember(in));
             }
             case LEAVE -> sequencerView.leaving(from);
-            default -> throw new BadFrameException("kind " + slab.bytes().get(offset));
+            default -> throw new MalformedException("kind " + slab.bytes().get(offset));
         }
         change();
     }
 
-    private void data(MemberId from, Reader in) {
+    private void data(MemberId from, ByteReader in) {
         in.getByte();
         long viewNumber = in.getLong();
         long number = in.getLong();
@@ -183,26 +184,26 @@ public final class Sequencer implements Protocol {
         lastOf.put(ordinal, number);
         int level = in.getByte();
         int entries = in.getInt();
-        FrameWriter record = new FrameWriter()
-                .int8(RECORD)
-                .int8(DATA)
-                .int64(nextIndex)
-                .int32(ordinal)
-                .int64(number);
-        record.int8(level).int32(entries).bytes(in.getBytes(Block.LIMIT_BYTES));
+        ByteWriter record = new ByteWriter()
+                .putByte(RECORD)
+                .putByte(DATA)
+                .putLong(nextIndex)
+                .putInt(ordinal)
+                .putLong(number);
+        record.putByte(level).putInt(entries).putBytes(in.getBytes(Block.LIMIT_BYTES));
         publish(record.toBytes(), view());
     }
 
     private void publish(byte[] record, View to) {
-        FrameWriter body = new FrameWriter();
+        ByteWriter body = new ByteWriter();
         for (byte b : record) {
-            body.int8(b);
+            body.putByte(b);
         }
         to.members().stream().filter(m -> !m.id().equals(self)).forEach(m -> send(m.id(), body));
-        record(Reader.of(record));
+        record(ByteReader.of(record));
     }
 
-    private void record(Reader in) {
+    private void record(ByteReader in) {
         in.getByte();
         int kind = in.getByte();
         long index = in.getLong();
@@ -216,19 +217,19 @@ public final class Sequencer implements Protocol {
         }
     }
 
-    private void block(Reader in, long index) {
+    private void block(ByteReader in, long index) {
         int origin = in.getInt();
         long number = in.getLong();
         Delivery level = Delivery.values()[in.getByte()];
         int entries = in.getInt();
         byte[] bytes = in.getBytes(Block.LIMIT_BYTES);
-        FrameWriter record = new FrameWriter()
-                .int8(RECORD)
-                .int8(DATA)
-                .int64(index)
-                .int32(origin)
-                .int64(number);
-        record.int8(level.ordinal()).int32(entries).bytes(bytes);
+        ByteWriter record = new ByteWriter()
+                .putByte(RECORD)
+                .putByte(DATA)
+                .putLong(index)
+                .putInt(origin)
+                .putLong(number);
+        record.putByte(level.ordinal()).putInt(entries).putBytes(bytes);
         log.add(new Record(index, record.toBytes()));
         boolean atomic = level == Delivery.ATOMIC;
         nextIndex = index + (atomic ? entries : 0);
@@ -248,9 +249,9 @@ public final class Sequencer implements Protocol {
         return rank < 0 ? -1 : view().members().get(rank).ordinal();
     }
 
-    private void view(Reader in, long index) {
+    private void view(ByteReader in, long index) {
         View next = ViewCodec.readView(in);
-        FrameWriter record = new FrameWriter().int8(RECORD).int8(SYNC).int64(index);
+        ByteWriter record = new ByteWriter().putByte(RECORD).putByte(SYNC).putLong(index);
         ViewCodec.write(record, next);
         log.add(new Record(index, record.toBytes()));
         if (!next.contains(self)) {
@@ -278,30 +279,30 @@ public final class Sequencer implements Protocol {
         sink.stalled("");
         syncing = true;
         synced.clear();
-        FrameWriter ask = new FrameWriter().int8(SYNC).int64(nextIndex);
+        ByteWriter ask = new ByteWriter().putByte(SYNC).putLong(nextIndex);
         sequencerView.others(view()).forEach(id -> send(id, ask));
         finish();
     }
 
-    private void sync(MemberId from, Reader in) {
+    private void sync(MemberId from, ByteReader in) {
         in.getByte();
         long theirs = in.getLong();
         if (!from.equals(sequencerView.leader(view()))) {
             return;
         }
-        FrameWriter answer = new FrameWriter().int8(SYNCED).int64(nextIndex);
+        ByteWriter answer = new ByteWriter().putByte(SYNCED).putLong(nextIndex);
         List<Record> more = log.stream().filter(r -> r.index() >= theirs).toList();
-        answer.int32(more.size());
-        more.forEach(r -> answer.bytes(r.bytes()));
+        answer.putInt(more.size());
+        more.forEach(r -> answer.putBytes(r.bytes()));
         send(from, answer);
     }
 
-    private void synced(MemberId from, Reader in) {
+    private void synced(MemberId from, ByteReader in) {
         in.getByte();
         synced.put(from, in.getLong());
         int count = in.count(Integer.MAX_VALUE, 4);
         for (int i = 0; i < count; i++) {
-            record(Reader.of(in.getBytes(1 << 20)));
+            record(ByteReader.of(in.getBytes(1 << 20)));
         }
         finish();
     }
@@ -313,14 +314,14 @@ public final class Sequencer implements Protocol {
         synced.forEach((id, theirs) -> log.stream()
                 .filter(r -> r.index() >= theirs)
                 .forEach(r -> {
-                    FrameWriter body = new FrameWriter();
+                    ByteWriter body = new ByteWriter();
                     for (byte b : r.bytes()) {
-                        body.int8(b);
+                        body.putByte(b);
                     }
                     send(id, body);
                 }));
         sequencerView.next(view(), nextIndex).ifPresent(next -> {
-            FrameWriter record = new FrameWriter().int8(RECORD).int8(SYNC).int64(nextIndex);
+            ByteWriter record = new ByteWriter().putByte(RECORD).putByte(SYNC).putLong(nextIndex);
             ViewCodec.write(record, next);
             publish(record.toBytes(), view());
         });
@@ -356,7 +357,7 @@ public final class Sequencer implements Protocol {
             sequencerView.joining(joiner);
             change();
         } else {
-            FrameWriter body = new FrameWriter().int8(ADMIT);
+            ByteWriter body = new ByteWriter().putByte(ADMIT);
             ViewCodec.write(body, joiner);
             send(sequencerView.leader(view()), body);
         }
@@ -368,7 +369,7 @@ public final class Sequencer implements Protocol {
             sequencerView.leaving(self);
             change();
         } else {
-            send(sequencerView.leader(view()), new FrameWriter().int8(LEAVE));
+            send(sequencerView.leader(view()), new ByteWriter().putByte(LEAVE));
         }
     }
 

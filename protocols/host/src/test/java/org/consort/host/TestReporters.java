@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import org.consort.MemberId;
 import org.consort.host.runtime.CrashReporter;
-import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** What reports the ends of the processes of a {@link TestNetwork}. */
 final class TestReporters {
@@ -22,7 +22,7 @@ final class TestReporters {
 
     /** The message with which a member's death is reported. */
     static byte[] message(String group, MemberId member, byte[] content) {
-        return new FrameWriter().text(group).memberId(member).bytes(content).toBytes();
+        return new ByteWriter().putText(group).putId(member).putBytes(content).toBytes();
     }
 
     CrashReporter of(String node) {
@@ -72,7 +72,7 @@ final class TestReporters {
     private void deliver(String address, byte[] message) {
         TestTransport target = network.transports.get(address);
         if (target != null) {
-            Reader in = Reader.of(message);
+            ByteReader in = ByteReader.of(message);
             target.reported(in.getText(), in.getId(), in.getBytes(Integer.MAX_VALUE));
         }
     }

@@ -2,10 +2,10 @@ package org.consort.quorum;
 
 import java.util.Optional;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Reader;
 
 /**
  * The message with which a leader replicates its log: the entries after a position, and the progress of the group.
@@ -64,7 +64,7 @@ record AppendEntries(
     }
 
     /** Reads a frame, and changes nothing. */
-    static AppendEntries read(Reader in, RaftLog log, PendingBlocks pending, long committedHere) {
+    static AppendEntries read(ByteReader in, RaftLog log, PendingBlocks pending, long committedHere) {
         long before = in.getCounter();
         long beforeTerm = in.getCounter();
         long committed = in.getCounter();
@@ -87,7 +87,7 @@ record AppendEntries(
     }
 
     /** A block of this member. A committed one may be released already, and is not needed any more. */
-    private static EntryContent own(Reader in, PendingBlocks pending, boolean needed) {
+    private static EntryContent own(ByteReader in, PendingBlocks pending, boolean needed) {
         long number = in.getCounter();
         Optional<Block> block = pending.find(number);
         in.check(block.isPresent() || !needed, "a block that its origin does not know");

@@ -4,10 +4,10 @@ import java.util.List;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 
 /** Writes and reads log entries. */
 final class EntryCodec {
@@ -46,14 +46,14 @@ final class EntryCodec {
      * Reads the content of an entry, after its kind and term. A block that was written as its number only is read by
      * {@link AppendEntries}.
      */
-    static EntryContent read(int kind, Reader in, View like) {
+    static EntryContent read(int kind, ByteReader in, View like) {
         return switch (kind) {
             case MessageKind.ENTRY_NOTHING -> EntryContent.Nothing.AT_ALL;
             case MessageKind.ENTRY_BLOCK -> readBlock(in, in.getOrdinal());
             case MessageKind.ENTRY_VIEW -> new EntryContent.ViewEntry(readView(in, like));
             case MessageKind.ENTRY_LAST -> new EntryContent.EpochEnd(readView(in, like));
             case MessageKind.ENTRY_CONFIG -> new EntryContent.ConfigurationEntry(VoterConfiguration.read(in));
-            default -> throw new org.consort.spi.protocol.BadFrameException("no such kind of entry: " + kind);
+            default -> throw new org.consort.spi.MalformedException("no such kind of entry: " + kind);
         };
     }
 
@@ -66,7 +66,7 @@ final class EntryCodec {
     }
 
     /** Reads a block. It borrows the reader's slab. */
-    static EntryContent.BlockEntry readBlock(Reader in, int origin) {
+    static EntryContent.BlockEntry readBlock(ByteReader in, int origin) {
         long number = in.getCounter();
         in.check(number > 0, "a block without a number");
         int level = in.getByte();
@@ -83,7 +83,7 @@ final class EntryCodec {
         MemberCodec.write(frame, view.members());
     }
 
-    private static View readView(Reader in, View like) {
+    private static View readView(ByteReader in, View like) {
         long number = in.getCounter();
         int nextOrdinal = in.getOrdinal();
         List<Member> members = MemberCodec.readAll(in, VoterConfiguration.VOTER_LIMIT);

@@ -5,9 +5,9 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrameException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 import org.jspecify.annotations.Nullable;
 
 /** Reads each frame to its end before it acts on it, so a bad frame changes nothing. */
@@ -25,7 +25,7 @@ final class FrameHandler {
         this.term = machine.term;
     }
 
-    void frame(MemberId from, Reader in, long nowNanos) {
+    void frame(MemberId from, ByteReader in, long nowNanos) {
         int kind = in.getByte();
         in.check(context.sender().isOf(in.getLong()), "a frame of another line");
         long of = in.getCounter();
@@ -52,11 +52,11 @@ final class FrameHandler {
             case MessageKind.GONE -> gone(in);
             case MessageKind.READ -> read(from, of, in);
             case MessageKind.READABLE -> readable(in);
-            default -> throw new BadFrameException("no such kind of frame: " + kind);
+            default -> throw new MalformedException("no such kind of frame: " + kind);
         }
     }
 
-    private void append(MemberId from, long of, Reader in, long nowNanos) {
+    private void append(MemberId from, long of, ByteReader in, long nowNanos) {
         // A deposed leader may name blocks of this member that the next leader has committed elsewhere in the log. They
         // are already released here.
         long settled = of < term.number() ? Long.MAX_VALUE : machine.delivery.committed();
@@ -68,7 +68,7 @@ final class FrameHandler {
         }
     }
 
-    private void appended(MemberId from, long of, Reader in) {
+    private void appended(MemberId from, long of, ByteReader in) {
         long upTo = in.getCounter();
         long round = in.getCounter();
         in.atEnd();
@@ -80,7 +80,7 @@ final class FrameHandler {
         }
     }
 
-    private void refused(MemberId from, long of, Reader in) {
+    private void refused(MemberId from, long of, ByteReader in) {
         long committed = in.getCounter();
         in.atEnd();
         Leader leader = leader(of);
@@ -91,7 +91,7 @@ final class FrameHandler {
         }
     }
 
-    private void submit(MemberId from, long of, Reader in) {
+    private void submit(MemberId from, long of, ByteReader in) {
         int count = in.count(BLOCKS_LIMIT, MessageKind.BLOCK_HEADER_BYTES - Long.BYTES - Byte.BYTES - Integer.BYTES);
         List<EntryContent.BlockEntry> blocks = new ArrayList<>(count);
         int origin = machine.log.ordinalOf(from);
@@ -105,14 +105,14 @@ final class FrameHandler {
         }
     }
 
-    private void resend(MemberId from, long of, Reader in) {
+    private void resend(MemberId from, long of, ByteReader in) {
         in.atEnd();
         if (of == term.number() && term.isLedBy(from)) {
             machine.pendingBlocks.sendAgain();
         }
     }
 
-    private void ask(MemberId from, long of, Reader in, long nowNanos) {
+    private void ask(MemberId from, long of, ByteReader in, long nowNanos) {
         boolean real = in.getFlag();
         long last = in.getCounter();
         long lastTerm = in.getCounter();
@@ -121,7 +121,7 @@ final class FrameHandler {
         machine.election.asked(from, new LeaderElection.Asked(of, !real, last, lastTerm, leaderIsDead), nowNanos);
     }
 
-    private void vote(MemberId from, long of, Reader in, long nowNanos) {
+    private void vote(MemberId from, long of, ByteReader in, long nowNanos) {
         boolean real = in.getFlag();
         boolean yes = in.getFlag();
         long asked = in.getCounter();
@@ -129,7 +129,7 @@ final class FrameHandler {
         machine.election.answered(from, new LeaderElection.Answer(of, !real, yes, asked), nowNanos);
     }
 
-    private void hello(MemberId from, Reader in) {
+    private void hello(MemberId from, ByteReader in) {
         long viewNumber = in.getCounter();
         in.atEnd();
         Leader leader = machine.leader();
@@ -138,7 +138,7 @@ final class FrameHandler {
         }
     }
 
-    private void base(MemberId from, long of, Reader in, long nowNanos) {
+    private void base(MemberId from, long of, ByteReader in, long nowNanos) {
         long position = in.getCounter();
         long positionTerm = in.getCounter();
         long viewNumber = in.getCounter();
@@ -152,14 +152,14 @@ final class FrameHandler {
         }
     }
 
-    private void stand(MemberId from, long of, Reader in, long nowNanos) {
+    private void stand(MemberId from, long of, ByteReader in, long nowNanos) {
         in.atEnd();
         if (of == term.number() && term.isLedBy(from)) {
             machine.election.stand(nowNanos);
         }
     }
 
-    private void leave(MemberId from, long of, Reader in) {
+    private void leave(MemberId from, long of, ByteReader in) {
         long lastNumber = in.getCounter();
         in.atEnd();
         int origin = machine.log.ordinalOf(from);
@@ -168,7 +168,7 @@ final class FrameHandler {
         }
     }
 
-    private void admit(MemberId from, Reader in, long nowNanos) {
+    private void admit(MemberId from, ByteReader in, long nowNanos) {
         Member joiner = MemberCodec.read(in);
         in.atEnd();
         if (term.isLeading() && machine.log.view().contains(from)) {
@@ -176,7 +176,7 @@ final class FrameHandler {
         }
     }
 
-    private void gone(Reader in) {
+    private void gone(ByteReader in) {
         long viewNumber = in.getCounter();
         in.atEnd();
         if (viewNumber > machine.delivery.view().number()) {
@@ -185,7 +185,7 @@ final class FrameHandler {
         }
     }
 
-    private void read(MemberId from, long of, Reader in) {
+    private void read(MemberId from, long of, ByteReader in) {
         long token = in.getLong();
         in.atEnd();
         Leader leader = leader(of);
@@ -194,7 +194,7 @@ final class FrameHandler {
         }
     }
 
-    private void readable(Reader in) {
+    private void readable(ByteReader in) {
         long token = in.getLong();
         long position = in.getCounter();
         in.atEnd();

@@ -1,9 +1,9 @@
 package org.consort.quorum;
 
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 
 /** The records of a member's log on disk: each begins with its kind. */
 final class LogRecords {
@@ -44,7 +44,7 @@ final class LogRecords {
         record.putLong(delivery.delivered()).putLong(delivery.lastIndex() + 1);
     }
 
-    static Head readHead(Reader in, View like) {
+    static Head readHead(ByteReader in, View like) {
         long position = in.getCounter();
         long term = in.getCounter();
         long nextIndex = in.getCounter();
@@ -75,7 +75,7 @@ final class LogRecords {
         term.vote().ifPresent(vote -> MemberCodec.writeId(record, vote));
     }
 
-    static void readTerm(Reader in, TermState into) {
+    static void readTerm(ByteReader in, TermState into) {
         long number = in.getCounter();
         into.recall(number, in.getFlag() ? java.util.Optional.of(in.getId()) : java.util.Optional.empty());
     }

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Map;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +99,7 @@ final class QuorumProtocol implements Protocol {
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         FrameHandler handler = frameHandler;
         if (handler != null && !sink.isOut()) {
-            handler.frame(machine().known(from), new Reader(slab, offset, length), nowNanos);
+            handler.frame(machine().known(from), new ByteReader(slab, offset, length), nowNanos);
             machine().turn(nowNanos);
         }
     }

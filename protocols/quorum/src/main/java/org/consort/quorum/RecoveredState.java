@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consort.View;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.EpochStart;
-import org.consort.spi.protocol.Reader;
 
 /** The records of an earlier process, from which a machine is restored. */
 final class RecoveredState {
@@ -26,7 +26,7 @@ final class RecoveredState {
         if (records.isEmpty()) {
             return Optional.empty();
         }
-        Reader in = reader(records.get(0));
+        ByteReader in = reader(records.get(0));
         in.check(in.getByte() == LogRecords.HEAD, "records that don't begin with a head");
         LogRecords.readTerm(in, new TermState());
         LogRecords.Head head = LogRecords.readHead(in, handover.view());
@@ -37,7 +37,7 @@ final class RecoveredState {
     /** Replays all records into a log that starts at the base of the first head. */
     void replay(RaftLog log, TermState term, View like) {
         for (Held held : records) {
-            Reader in = reader(held);
+            ByteReader in = reader(held);
             switch (in.getByte()) {
                 case LogRecords.HEAD -> {
                     LogRecords.readTerm(in, term);
@@ -48,12 +48,12 @@ final class RecoveredState {
                 case LogRecords.TERM -> LogRecords.readTerm(in, term);
                 case LogRecords.ENTRY -> entry(in, log, term, like);
                 case LogRecords.CUT -> log.truncate(in.getCounter());
-                default -> throw new BadFrameException("no such kind of record");
+                default -> throw new MalformedException("no such kind of record");
             }
         }
     }
 
-    private static void entry(Reader in, RaftLog log, TermState term, View like) {
+    private static void entry(ByteReader in, RaftLog log, TermState term, View like) {
         long position = in.getCounter();
         int kind = in.getByte();
         long of = in.getCounter();
@@ -73,7 +73,7 @@ final class RecoveredState {
         records.clear();
     }
 
-    private static Reader reader(Held held) {
-        return new Reader(held.slab(), held.offset(), held.length());
+    private static ByteReader reader(Held held) {
+        return new ByteReader(held.slab(), held.offset(), held.length());
     }
 }

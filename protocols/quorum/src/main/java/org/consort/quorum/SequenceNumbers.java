@@ -1,8 +1,8 @@
 package org.consort.quorum;
 
 import java.util.Arrays;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /** The last number of each origin in a log, by ordinal. */
 final class SequenceNumbers {
@@ -57,7 +57,7 @@ final class SequenceNumbers {
         }
     }
 
-    static SequenceNumbers read(Reader in) {
+    static SequenceNumbers read(ByteReader in) {
         SequenceNumbers numbers = new SequenceNumbers();
         int count = in.count(LIMIT, Integer.BYTES + Long.BYTES);
         for (int i = 0; i < count; i++) {

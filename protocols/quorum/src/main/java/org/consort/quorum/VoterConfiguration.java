@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 
 /**
  * The voters of the group. A joint configuration (§4.3) needs a quorum of the voters and one of the former voters.
@@ -104,7 +104,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
         write(frame, former);
     }
 
-    static VoterConfiguration read(Reader in) {
+    static VoterConfiguration read(ByteReader in) {
         List<Voter> voters = readVoters(in);
         List<Voter> former = readVoters(in);
         in.check(!voters.isEmpty(), "a configuration without voters");
@@ -119,7 +119,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
         }
     }
 
-    private static List<Voter> readVoters(Reader in) {
+    private static List<Voter> readVoters(ByteReader in) {
         int count = in.count(VOTER_LIMIT, 16);
         List<Voter> voters = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

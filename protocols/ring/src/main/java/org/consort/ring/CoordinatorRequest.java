@@ -5,8 +5,8 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 
 /**
  * What another member reports to the coordinator: reasons for a view change.
@@ -19,7 +19,7 @@ import org.consort.spi.protocol.Reader;
 record CoordinatorRequest(
         List<MemberId> crashed, List<MemberId> leaving, List<MemberStatus.Pair> complaints, List<Member> joiners) {
 
-    static CoordinatorRequest read(Reader in, View view) {
+    static CoordinatorRequest read(ByteReader in, View view) {
         List<MemberId> crashed = new ArrayList<>();
         List<MemberId> leaving = new ArrayList<>();
         for (Member member : view.members()) {
@@ -57,7 +57,7 @@ record CoordinatorRequest(
         status.dropKnown(view);
     }
 
-    private static MemberId member(Reader in, View view) {
+    private static MemberId member(ByteReader in, View view) {
         return view.members().get(RankVector.rank(in, view.size())).id();
     }
 }

@@ -1,9 +1,9 @@
 package org.consort.ring;
 
 import org.consort.Delivery;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Reader;
 
 /**
  * Reads the frame that travels around the ring: watermarks, a part of the order, and blocks. A first pass checks the
@@ -53,9 +53,9 @@ final class DataFrame {
      *
      * @return false if something before it was lost: the sender has to start again from what this member holds
      */
-    boolean take(Reader body) {
+    boolean take(ByteReader body) {
         check(body.copy());
-        Reader in = body.copy();
+        ByteReader in = body.copy();
         long stable = in.getLong();
         long everywhere = in.getLong();
         boolean whole = takeRanges(in) & takeBlocks(in, log::take);
@@ -67,14 +67,14 @@ final class DataFrame {
      * Adds blocks that this member has fetched, no matter which member sends them. They are delivered when it is
      * decided that they belong to this view.
      */
-    void takeFill(Reader body) {
-        Reader checked = body.copy();
+    void takeFill(ByteReader body) {
+        ByteReader checked = body.copy();
         checkBlocks(checked);
         checked.atEnd();
         takeBlocks(body, log::append);
     }
 
-    private void check(Reader in) {
+    private void check(ByteReader in) {
         in.getCounter();
         in.getCounter();
         long first = in.getCounter();
@@ -90,7 +90,7 @@ final class DataFrame {
         in.atEnd();
     }
 
-    private void checkBlocks(Reader in) {
+    private void checkBlocks(ByteReader in) {
         int blocks = in.count(BLOCKS_LIMIT, BLOCK_HEADER_BYTES);
         for (int i = 0; i < blocks; i++) {
             int origin = RankVector.rank(in, ring.size());
@@ -106,7 +106,7 @@ final class DataFrame {
         }
     }
 
-    private boolean takeRanges(Reader in) {
+    private boolean takeRanges(ByteReader in) {
         BlockOrder numbers = log.numbers();
         long number = in.getLong();
         int runs = in.getInt();
@@ -123,7 +123,7 @@ final class DataFrame {
         return whole;
     }
 
-    private boolean takeBlocks(Reader in, Taker taker) {
+    private boolean takeBlocks(ByteReader in, Taker taker) {
         boolean whole = true;
         int blocks = in.getInt();
         for (int i = 0; i < blocks; i++) {

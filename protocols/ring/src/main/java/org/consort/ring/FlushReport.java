@@ -3,8 +3,8 @@ package org.consort.ring;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /**
  * What one member holds when it freezes: the answer to a flush.
@@ -61,7 +61,7 @@ record FlushReport(
         }
     }
 
-    static FlushReport read(Reader in, int members) {
+    static FlushReport read(ByteReader in, int members) {
         long first = in.getCounter();
         List<NumberRange> ranges = NumberRange.read(in, members);
         long[] released = RankVector.read(in, members);

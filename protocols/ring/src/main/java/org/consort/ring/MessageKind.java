@@ -1,8 +1,8 @@
 package org.consort.ring;
 
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /**
  * The kinds of the ring's frames, and the header of each: {@code kind 1 | line 8 | view number 8}.
@@ -61,7 +61,7 @@ record MessageKind(long line, long number) {
         return line == view.line() && number == view.number();
     }
 
-    static MessageKind read(Reader in) {
+    static MessageKind read(ByteReader in) {
         return new MessageKind(in.getLong(), in.getCounter());
     }
 }

@@ -1,7 +1,7 @@
 package org.consort.ring;
 
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /**
  * Blocks of one origin that a member fetches from another.
@@ -16,7 +16,7 @@ record MissingBlocks(int origin, long first, long last) {
         frame.putByte(origin).putLong(first).putLong(last);
     }
 
-    static MissingBlocks read(Reader in, int members) {
+    static MissingBlocks read(ByteReader in, int members) {
         int origin = RankVector.rank(in, members);
         long first = in.getCounter();
         return new MissingBlocks(origin, first, in.getCounter());

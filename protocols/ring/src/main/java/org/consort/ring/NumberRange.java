@@ -2,8 +2,8 @@ package org.consort.ring;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /**
  * Consecutive numbers of blocks of one origin. The order is sent as a list of such ranges.
@@ -45,7 +45,7 @@ record NumberRange(int origin, int count) {
         }
     }
 
-    static List<NumberRange> read(Reader in, int members) {
+    static List<NumberRange> read(ByteReader in, int members) {
         int count = in.count(LIMIT, 5);
         List<NumberRange> ranges = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -54,7 +54,7 @@ record NumberRange(int origin, int count) {
         return ranges;
     }
 
-    static NumberRange readOne(Reader in, int members) {
+    static NumberRange readOne(ByteReader in, int members) {
         int origin = RankVector.rank(in, members);
         int blocks = in.getInt();
         in.check(blocks > 0, "a range without blocks");

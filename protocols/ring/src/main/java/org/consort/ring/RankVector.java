@@ -1,8 +1,8 @@
 package org.consort.ring;
 
 import java.util.BitSet;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /** Reads and writes one value for each member of the view, by rank: sequence numbers, or whether the member belongs to a set. */
 final class RankVector {
@@ -23,13 +23,13 @@ final class RankVector {
     }
 
     /** A member's rank, 1 byte. */
-    static int rank(Reader in, int members) {
+    static int rank(ByteReader in, int members) {
         int rank = in.getByte();
         in.check(rank < members, "a rank outside the view");
         return rank;
     }
 
-    static BitSet readRanks(Reader in, int members) {
+    static BitSet readRanks(ByteReader in, int members) {
         BitSet ranks = new BitSet();
         for (int rank = 0; rank < members; rank++) {
             ranks.set(rank, in.getByte() != 0);
@@ -37,7 +37,7 @@ final class RankVector {
         return ranks;
     }
 
-    static long[] read(Reader in, int members) {
+    static long[] read(ByteReader in, int members) {
         long[] seqs = new long[members];
         for (int rank = 0; rank < members; rank++) {
             seqs[rank] = in.getCounter();

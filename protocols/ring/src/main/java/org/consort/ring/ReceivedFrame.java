@@ -1,6 +1,6 @@
 package org.consort.ring;
 
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
 
 /**
  * A frame of the current view whose header is already read.
@@ -9,7 +9,7 @@ import org.consort.spi.protocol.Reader;
  * @param from rank of the sender
  * @param in positioned at the body
  */
-record ReceivedFrame(int kind, int from, Reader in) {
+record ReceivedFrame(int kind, int from, ByteReader in) {
 
     Ballot ballot() {
         Ballot ballot = new Ballot(in.getInt(), in.getInt());

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +68,7 @@ final class RingProtocol implements Protocol {
 
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
-        Reader in = new Reader(slab, offset, length);
+        ByteReader in = new ByteReader(slab, offset, length);
         int kind = in.getByte();
         MessageKind of = MessageKind.read(in);
         RingView now = current();

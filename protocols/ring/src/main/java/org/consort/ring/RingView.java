@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrameException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Reader;
 
 /** One view of the ring at one member, from its installation to the decision on how it ends. */
 final class RingView {
@@ -180,12 +180,12 @@ final class RingView {
             case MessageKind.READ -> reads.asked(this, frame);
             case MessageKind.RUNNING -> reads.running(this, frame);
             case MessageKind.OUTDATED -> outdated = true;
-            default -> throw new BadFrameException("no such kind of frame: " + frame.kind());
+            default -> throw new MalformedException("no such kind of frame: " + frame.kind());
         }
     }
 
     /** Answers a member that is still in this view, which ended here. */
-    void answerStraggler(MemberId from, int kind, Reader in) {
+    void answerStraggler(MemberId from, int kind, ByteReader in) {
         if (kind == MessageKind.FETCH) {
             fetch(from, in);
         } else if (Straggler.asks(kind)) {
@@ -378,7 +378,7 @@ final class RingView {
         return proposal;
     }
 
-    private void fetch(MemberId from, Reader in) {
+    private void fetch(MemberId from, ByteReader in) {
         MissingBlocks missing = MissingBlocks.read(in, topology.size());
         in.atEnd();
         sender.fill(from, log.origin(missing.origin()), missing);

@@ -4,9 +4,9 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 
 /**
  * A proposal for the end of a view: the order to deliver before the next view, and that view. One proposal is decided
@@ -74,7 +74,7 @@ record ViewProposal(
         }
     }
 
-    static ViewProposal read(Reader in, int size) {
+    static ViewProposal read(ByteReader in, int size) {
         long line = in.getLong();
         int nextOrdinal = in.getInt();
         List<Member> members = MemberCodec.readAll(in, RingTopology.MEMBER_LIMIT);

@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 
@@ -67,7 +67,7 @@ final class VoteCollector {
     }
 
     /** A record from the predecessor. */
-    void take(Reader in) {
+    void take(ByteReader in) {
         long ballot = in.getLong();
         Map<Integer, ByteBuffer> answers = read(in);
         in.atEnd();
@@ -154,7 +154,7 @@ final class VoteCollector {
         return sink.send(ring.successorId(), frame) == Channel.Offer.ACCEPTED;
     }
 
-    private Map<Integer, ByteBuffer> read(Reader in) {
+    private Map<Integer, ByteBuffer> read(ByteReader in) {
         Map<Integer, ByteBuffer> answers = new TreeMap<>();
         int groups = in.count(ring.size(), 8);
         for (int i = 0; i < groups; i++) {

@@ -1,7 +1,7 @@
 package org.consort.views;
 
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /**
  * The Paxos ballot number of an attempt to end a view. The higher attempt wins, then the younger member.
@@ -23,12 +23,12 @@ record Ballot(long attempt, int rank) implements Comparable<Ballot> {
         frame.putLong(attempt).putInt(rank);
     }
 
-    static Ballot read(Reader in) {
+    static Ballot read(ByteReader in) {
         return new Ballot(in.getCounter(), in.getOrdinal());
     }
 
     /** Reads the ballot of the member with this rank, at the end of a frame. */
-    static Ballot readLast(Reader in, int rank) {
+    static Ballot readLast(ByteReader in, int rank) {
         Ballot ballot = read(in);
         in.atEnd();
         in.check(ballot.rank() == rank, "a ballot of another member");

@@ -27,7 +27,7 @@ public interface BlockOrdering {
     /**
      * Checks holdings that came from another member.
      *
-     * @throws org.consort.spi.protocol.BadFrameException if they are malformed
+     * @throws org.consort.spi.MalformedException if they are malformed
      */
     void check(byte[] holdings);
 

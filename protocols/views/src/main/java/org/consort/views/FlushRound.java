@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /** The answers that a coordinator has collected for one ballot. */
 final class FlushRound {
@@ -37,7 +37,7 @@ final class FlushRound {
             }
         }
 
-        static Report read(Reader in, BlockOrdering ordering) {
+        static Report read(ByteReader in, BlockOrdering ordering) {
             Ballot accepted = Ballot.read(in);
             return in.getFlag()
                     ? new Report(accepted, Optional.of(ViewProposal.read(in, ordering)), new byte[0])

@@ -1,9 +1,9 @@
 package org.consort.views;
 
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.MalformedException;
 
 /**
  * The header of every frame.
@@ -17,8 +17,8 @@ record FrameHeader(MessageKind kind, long line, long number) {
         return new FrameHeader(kind, view.line(), view.number());
     }
 
-    static FrameHeader read(Reader in) {
-        MessageKind kind = MessageKind.of(in.getByte()).orElseThrow(() -> new BadFrameException("an unknown kind"));
+    static FrameHeader read(ByteReader in) {
+        MessageKind kind = MessageKind.of(in.getByte()).orElseThrow(() -> new MalformedException("an unknown kind"));
         return new FrameHeader(kind, in.getLong(), in.getCounter());
     }
 

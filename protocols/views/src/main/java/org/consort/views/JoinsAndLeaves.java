@@ -9,9 +9,9 @@ import java.util.Set;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 
 /**
  * The processes that want to join and the members that want to leave. A request to join is valid for one view only: the
@@ -59,7 +59,7 @@ final class JoinsAndLeaves {
     }
 
     /** Adds what another member has sent. Returns its attempt. */
-    long read(MemberId from, Reader in, View view) {
+    long read(MemberId from, ByteReader in, View view) {
         boolean leaves = in.getFlag();
         long attempt = in.getCounter();
         List<Member> more = MemberCodec.readAll(in, JOINERS_LIMIT);

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.GatedContext;
-import org.consort.spi.protocol.Reader;
 
 /**
  * Remembers how the last views ended, and tells members that are still in one of them. Members that are further behind
@@ -73,7 +73,7 @@ final class PastViews {
     }
 
     /** Answers a frame of another view: either its sender is behind, or this member is. */
-    void answer(MemberId from, FrameHeader header, Reader in, long now) {
+    void answer(MemberId from, FrameHeader header, ByteReader in, long now) {
         View current = view();
         if (header.kind() == MessageKind.OUTDATED) {
             outdated(from, in, current);
@@ -86,7 +86,7 @@ final class PastViews {
         }
     }
 
-    private void outdated(MemberId from, Reader in, View current) {
+    private void outdated(MemberId from, ByteReader in, View current) {
         long line = in.getLong();
         long number = in.getCounter();
         in.atEnd();

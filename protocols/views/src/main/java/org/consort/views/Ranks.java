@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /** Some members of a view in a frame: their number, then the rank of each. */
 final class Ranks {
@@ -19,7 +19,7 @@ final class Ranks {
         ranks.forEach(frame::putInt);
     }
 
-    static Set<MemberId> read(Reader in, View view) {
+    static Set<MemberId> read(ByteReader in, View view) {
         Set<MemberId> members = new LinkedHashSet<>();
         for (int left = in.count(view.size(), Integer.BYTES); left > 0; left--) {
             int rank = in.getInt();

@@ -6,9 +6,9 @@ import java.util.Set;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.GatedContext;
-import org.consort.spi.protocol.Reader;
 
 /**
  * Agrees on the next view and on the delivery cut before it, for a protocol that orders blocks in views and follows the
@@ -97,9 +97,9 @@ public final class ViewAgreement {
      * Handles a received frame. If it is a frame of the ordering in the current view, returns the rest of it.
      *
      * @param in at the beginning of the frame
-     * @throws org.consort.spi.protocol.BadFrameException if it is malformed; nothing has changed then
+     * @throws org.consort.spi.MalformedException if it is malformed; nothing has changed then
      */
-    public Optional<Reader> take(MemberId from, Reader in, long nowNanos) {
+    public Optional<ByteReader> take(MemberId from, ByteReader in, long nowNanos) {
         FrameHeader header = FrameHeader.read(in);
         if (sink.isOut()) {
             return Optional.empty();
@@ -118,7 +118,7 @@ public final class ViewAgreement {
         return Optional.empty();
     }
 
-    private void read(MemberId from, MessageKind kind, Reader in, long now) {
+    private void read(MemberId from, MessageKind kind, ByteReader in, long now) {
         switch (kind) {
             case WISH -> readWish(from, in, now);
             case FLUSH -> flushed(from, Ballot.readLast(in, view().rankOf(from)), now);
@@ -140,7 +140,7 @@ public final class ViewAgreement {
         }
     }
 
-    private ViewProposal readProposal(Reader in) {
+    private ViewProposal readProposal(ByteReader in) {
         ViewProposal next = ViewProposal.read(in, ordering);
         in.atEnd();
         in.check(next.view().number() == view().number() + 1, "a view that is not the next one");
@@ -282,7 +282,7 @@ public final class ViewAgreement {
         }
     }
 
-    private void readWish(MemberId from, Reader in, long now) {
+    private void readWish(MemberId from, ByteReader in, long now) {
         // The sender is frozen by a ballot that nobody leads any more. Only another view change unfreezes it.
         unled = Math.max(unled, joinsAndLeaves.read(from, in, view()));
         considerAnew(false, now);

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.Member;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 
 /**
  * A proposal for the end of a view.
@@ -38,7 +38,7 @@ record ViewProposal(View view, byte[] cut) {
         write(frame, cut);
     }
 
-    static ViewProposal read(Reader in, BlockOrdering ordering) {
+    static ViewProposal read(ByteReader in, BlockOrdering ordering) {
         long line = in.getLong();
         long number = in.getCounter();
         long index = in.getCounter();
@@ -60,7 +60,7 @@ record ViewProposal(View view, byte[] cut) {
     }
 
     /** Reads holdings and lets the ordering check them. */
-    static byte[] readHoldings(Reader in, BlockOrdering ordering) {
+    static byte[] readHoldings(ByteReader in, BlockOrdering ordering) {
         byte[] holdings = in.getBytes(BlockOrdering.HOLDINGS_LIMIT_BYTES);
         ordering.check(holdings);
         return holdings;

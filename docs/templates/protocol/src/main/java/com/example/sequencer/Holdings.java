@@ -3,8 +3,8 @@ package com.example.sequencer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.Reader;
 
 /**
  * The items of a view that a member has and has not delivered.
@@ -53,7 +53,7 @@ record Holdings(long after, long index, List<Item> items) {
     }
 
     static Holdings of(byte[] bytes) {
-        Reader in = Reader.of(bytes);
+        ByteReader in = ByteReader.of(bytes);
         long after = in.getCounter();
         long index = in.getCounter();
         List<Item> items = new ArrayList<>();

@@ -2,10 +2,10 @@ package com.example.sequencer;
 
 import java.nio.ByteBuffer;
 import org.consort.Delivery;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.Reader;
 
 /**
  * A copy of a block.
@@ -36,7 +36,7 @@ record Item(int origin, long number, Delivery level, int entries, byte[] bytes) 
     }
 
     /** Reads an item. The bytes are not trusted: everything is checked before memory is allocated for it. */
-    static Item read(Reader in) {
+    static Item read(ByteReader in) {
         int origin = in.getOrdinal();
         long number = in.getCounter();
         int level = in.getByte();

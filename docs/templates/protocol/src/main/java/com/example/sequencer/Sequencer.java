@@ -10,15 +10,15 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
-import org.consort.spi.protocol.Reader;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.views.BlockOrdering;
 import org.consort.views.ViewAgreement;
@@ -184,11 +184,11 @@ final class Sequencer implements Protocol, BlockOrdering {
 
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
-        views.take(from, new Reader(slab, offset, length), nowNanos).ifPresent(in -> read(from, in));
+        views.take(from, new ByteReader(slab, offset, length), nowNanos).ifPresent(in -> read(from, in));
     }
 
     /** Reads a frame to its end before acting on it, so an invalid frame changes nothing. */
-    private void read(MemberId from, Reader in) {
+    private void read(MemberId from, ByteReader in) {
         int kind = in.getByte();
         in.check(isSequencer() ? kind == SUBMIT || kind == ACK : from.equals(sequencer()), "not the sequencer");
         long number = kind == SUBMIT ? 0 : in.getCounter();
@@ -212,7 +212,7 @@ final class Sequencer implements Protocol, BlockOrdering {
                 followers.get(from).acknowledge(number);
             }
             case STABLE -> held.stable(number, this::deliver);
-            default -> throw new BadFrameException("kind " + kind);
+            default -> throw new MalformedException("kind " + kind);
         }
     }
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.Delivery;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Settings;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
@@ -213,7 +213,7 @@ abstract class MachineClauses extends ProtocolSuite {
         boolean refused = false;
         try {
             lone.machine().frame(lone.peer(1), org.consort.spi.Slab.of(ByteBuffer.allocate(4)), 4, 0, 1);
-        } catch (BadFrameException e) {
+        } catch (MalformedException e) {
             refused = true;
         }
         assertTrue(refused);

@@ -13,8 +13,8 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
@@ -278,7 +278,7 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
         call("forged frame", () -> {
             try {
                 machine.frame(from, slab, 0, length, now());
-            } catch (BadFrameException e) {
+            } catch (MalformedException e) {
                 sim.trace(() -> id + " refused a forged frame: " + e.getMessage());
             }
         });

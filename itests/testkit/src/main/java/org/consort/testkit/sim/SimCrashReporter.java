@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import org.consort.MemberId;
 import org.consort.host.runtime.CrashReporter;
-import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** Reports the end of a simulated process to others, as far as the network lets it. It does not survive the end of the whole machine. */
 final class SimCrashReporter implements CrashReporter {
@@ -27,11 +27,11 @@ final class SimCrashReporter implements CrashReporter {
 
     /** The message with which a member's death is reported. */
     static byte[] message(SimProcess.Use use, MemberId member, byte[] content) {
-        return new FrameWriter()
-                .text(use.transport())
-                .text(use.group())
-                .memberId(member)
-                .bytes(content)
+        return new ByteWriter()
+                .putText(use.transport())
+                .putText(use.group())
+                .putId(member)
+                .putBytes(content)
                 .toBytes();
     }
 
@@ -80,7 +80,7 @@ final class SimCrashReporter implements CrashReporter {
         SimContext context = process.context();
         MemberId here = new MemberId(process.name(), 1);
         MemberId there = new MemberId(SimContext.nodeAt(address), 1);
-        Reader in = Reader.of(message);
+        ByteReader in = ByteReader.of(message);
         SimProcess.Use use = new SimProcess.Use(in.getText(), in.getText());
         MemberId dead = in.getId();
         byte[] content = in.getBytes(Integer.MAX_VALUE);

@@ -11,20 +11,20 @@ import org.consort.host.wire.ModuleVersion;
 import org.consort.host.wire.RecoveryAnnouncement;
 import org.consort.host.wire.StackEntry;
 import org.consort.host.wire.ViewCodec;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 
 /** The first byte chooses the decoder for the others. Each input is decoded, or is refused as a bad frame. */
 public final class HostFrames {
 
     private static final List<Consumer<byte[]>> READERS = List.of(
-            bytes -> JoinRequest.read(Reader.of(bytes)),
-            bytes -> JoinResponse.read(Reader.of(bytes)),
-            bytes -> Heartbeat.read(Reader.of(bytes)),
-            bytes -> StackEntry.read(Reader.of(bytes)),
-            bytes -> ForceFrame.read(Reader.of(bytes)),
-            bytes -> RecoveryAnnouncement.read(Reader.of(bytes)),
-            bytes -> ViewCodec.readView(Reader.of(bytes)),
+            bytes -> JoinRequest.read(ByteReader.of(bytes)),
+            bytes -> JoinResponse.read(ByteReader.of(bytes)),
+            bytes -> Heartbeat.read(ByteReader.of(bytes)),
+            bytes -> StackEntry.read(ByteReader.of(bytes)),
+            bytes -> ForceFrame.read(ByteReader.of(bytes)),
+            bytes -> RecoveryAnnouncement.read(ByteReader.of(bytes)),
+            bytes -> ViewCodec.readView(ByteReader.of(bytes)),
             bytes -> ModuleVersion.parse(new String(bytes, StandardCharsets.UTF_8)));
 
     private HostFrames() {}
@@ -37,7 +37,7 @@ public final class HostFrames {
         byte[] rest = java.util.Arrays.copyOfRange(bytes, 1, bytes.length);
         try {
             READERS.get((bytes[0] & 0xff) % READERS.size()).accept(rest);
-        } catch (BadFrameException expected) {
+        } catch (MalformedException expected) {
             if (String.valueOf(expected.getMessage()).isEmpty()) {
                 throw new IllegalStateException("a bad frame without a reason", expected);
             }

@@ -1,6 +1,6 @@
 package org.consort.testkit.sequencer;
 
-import org.consort.spi.protocol.BadFrameException;
+import org.consort.spi.MalformedException;
 
 /** What a frame of a {@link Sequencer} is: its first byte. */
 enum MessageKind {
@@ -19,7 +19,7 @@ enum MessageKind {
 
     static MessageKind of(int code) {
         if (code < 0 || code >= values().length) {
-            throw new BadFrameException("kind " + code);
+            throw new MalformedException("kind " + code);
         }
         return values()[code];
     }

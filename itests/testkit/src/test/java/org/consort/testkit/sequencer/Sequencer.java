@@ -14,8 +14,8 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
-import org.consort.spi.protocol.BadFrameException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
@@ -113,7 +113,7 @@ final class Sequencer implements Protocol {
                 change.otherView(from, line, number, kind);
             }
         } catch (BufferUnderflowException e) {
-            throw new BadFrameException("too short");
+            throw new MalformedException("too short");
         }
     }
 

@@ -10,9 +10,9 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.View;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.StackEntry;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * The vote on a proposed stack: replicated state, which only log entries change. There is one proposal at a time. It needs
@@ -149,27 +149,27 @@ public final class StackVote {
         return Optional.of(new Decision.Refusal(token, why));
     }
 
-    public void write(FrameWriter out) {
-        out.int8(pending.isPresent() ? 1 : 0);
+    public void write(ByteWriter out) {
+        out.putByte(pending.isPresent() ? 1 : 0);
         if (pending.isPresent()) {
-            out.bytes(pending.get().write(new FrameWriter()).toBytes()).text(origin);
-            out.int32(agreed.size());
+            out.putBytes(pending.get().write(new ByteWriter()).toBytes()).putText(origin);
+            out.putInt(agreed.size());
             for (int ordinal : agreed) {
-                out.int32(ordinal);
+                out.putInt(ordinal);
             }
-            out.int32(endpoints.size());
-            endpoints.forEach((ordinal, address) -> out.int32(ordinal).text(address));
+            out.putInt(endpoints.size());
+            endpoints.forEach((ordinal, address) -> out.putInt(ordinal).putText(address));
         }
     }
 
-    public void read(Reader in) {
+    public void read(ByteReader in) {
         pending = Optional.empty();
         agreed.clear();
         endpoints.clear();
         if (in.getByte() != 0) {
-            StackEntry entry = StackEntry.read(Reader.of(in.getBytes(1 << 20)));
+            StackEntry entry = StackEntry.read(ByteReader.of(in.getBytes(1 << 20)));
             if (!(entry instanceof StackEntry.Proposal proposal)) {
-                throw new org.consort.spi.protocol.BadFrameException("an answer where a proposal was expected");
+                throw new org.consort.spi.MalformedException("an answer where a proposal was expected");
             }
             pending = Optional.of(proposal);
             origin = in.getText();

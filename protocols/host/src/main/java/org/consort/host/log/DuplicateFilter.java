@@ -3,8 +3,8 @@ package org.consort.host.log;
 import java.util.Arrays;
 import org.consort.Member;
 import org.consort.View;
-import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * Makes sure that a submission is applied once, even if it comes twice because two epochs delivered it: keeps the last
@@ -49,15 +49,15 @@ public final class DuplicateFilter {
     }
 
     /** Appends the table. */
-    public void write(FrameWriter out) {
-        out.int32(ordinals.length);
+    public void write(ByteWriter out) {
+        out.putInt(ordinals.length);
         for (int row = 0; row < ordinals.length; row++) {
-            out.int32(ordinals[row]).int64(watermarks[row]);
+            out.putInt(ordinals[row]).putLong(watermarks[row]);
         }
     }
 
     /** Replaces this table with one that is read. */
-    public void read(Reader in) {
+    public void read(ByteReader in) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES + Long.BYTES);
         ordinals = new int[count];
         watermarks = new long[count];

@@ -2,8 +2,8 @@ package org.consort.host.log;
 
 import org.consort.Member;
 import org.consort.View;
-import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * A fingerprint of a group's history: where it was founded, how much it has ordered, and which views it went through. Two sides that a wrong proof of
@@ -90,15 +90,15 @@ public final class Lineage {
     }
 
     /** Appends it. */
-    public void write(FrameWriter out) {
-        out.int64(origin).int64(entries).int64(number).int64(minorities);
+    public void write(ByteWriter out) {
+        out.putLong(origin).putLong(entries).putLong(number).putLong(minorities);
         for (long digest : digests) {
-            out.int64(digest);
+            out.putLong(digest);
         }
     }
 
     /** Takes over what was written. */
-    public void read(Reader in) {
+    public void read(ByteReader in) {
         origin = in.getLong();
         entries = in.getLong();
         number = in.getLong();

@@ -3,8 +3,8 @@ package org.consort.host.log;
 import java.util.Arrays;
 import java.util.Optional;
 import org.consort.Receipt;
-import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** Receipts by hashes of 128 bits, in the order of their arrival. The table is flat, so that a snapshot is cheap. Nothing is ever removed. */
 final class ReceiptTable {
@@ -59,14 +59,14 @@ final class ReceiptTable {
         return rows[ROW * row] == high && rows[ROW * row + 1] == low;
     }
 
-    void write(FrameWriter out) {
-        out.int32(size);
+    void write(ByteWriter out) {
+        out.putInt(size);
         for (int i = 0; i < ROW * size; i++) {
-            out.int64(rows[i]);
+            out.putLong(rows[i]);
         }
     }
 
-    static ReceiptTable read(Reader in, int most) {
+    static ReceiptTable read(ByteReader in, int most) {
         ReceiptTable table = new ReceiptTable();
         int count = in.count(most, ROW * Long.BYTES);
         for (int i = 0; i < count; i++) {

@@ -5,9 +5,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import org.consort.Receipt;
-import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * Remembers the receipts of messages that were submitted with an id, so that a message that is submitted again, at any member, is delivered once.
@@ -61,7 +61,7 @@ public final class SubmissionIds {
     }
 
     /** Appends the table. */
-    public void write(FrameWriter out) {
+    public void write(ByteWriter out) {
         old.write(out);
         young.write(out);
     }
@@ -69,9 +69,9 @@ public final class SubmissionIds {
     /**
      * Replaces this table with one that is read.
      *
-     * @throws BadFrameException if it is malformed
+     * @throws MalformedException if it is malformed
      */
-    public void read(Reader in) {
+    public void read(ByteReader in) {
         old = ReceiptTable.read(in, remembered);
         young = ReceiptTable.read(in, remembered);
     }

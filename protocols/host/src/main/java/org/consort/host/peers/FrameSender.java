@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.consort.MemberId;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.wire.FrameKind;
-import org.consort.host.wire.FrameWriter;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel.Offer;
@@ -27,7 +27,7 @@ public final class FrameSender {
     }
 
     /** Sends a frame of this kind; true if it is on its way, or waits for room. */
-    public boolean send(MemberId to, int kind, FrameWriter body, long nowNanos) {
+    public boolean send(MemberId to, int kind, ByteWriter body, long nowNanos) {
         Peer peer = peers.find(to);
         Offer offer = peer == null || flush(peer, nowNanos) ? offer(to, kind, body.buffer(), nowNanos) : Offer.BUSY;
         if (offer == Offer.BUSY && peer != null) {
@@ -87,7 +87,7 @@ public final class FrameSender {
     }
 
     /** Sends to all other members of the view. */
-    public void toMembers(int kind, FrameWriter body, long nowNanos) {
+    public void toMembers(int kind, ByteWriter body, long nowNanos) {
         for (Peer peer : peers.all()) {
             if (peer.member && peer.outUp) {
                 send(peer.id, kind, body, nowNanos);

@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
 import org.consort.View;
 import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.PrivateDirectory;
-import org.consort.host.wire.FrameWriter;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,10 +91,10 @@ public final class DivergenceLog {
         String line = Long.toHexString(view.line());
         Recording begun = new Recording(directory.path().resolve("divergence-" + group + "-" + line + ".log"), pinned);
         recording = begun;
-        byte[] header = new FrameWriter()
-                .text(group)
-                .int64(view.line())
-                .int64(view.index())
+        byte[] header = new ByteWriter()
+                .putText(group)
+                .putLong(view.line())
+                .putLong(view.index())
                 .toBytes();
         executor.execute(() -> begin(begun, header));
     }
@@ -129,12 +129,12 @@ public final class DivergenceLog {
             if (to.incomplete || isTooLong(to, block.length())) {
                 return;
             }
-            FrameWriter record = new FrameWriter()
-                    .int8(1)
-                    .int64(firstIndex)
-                    .int32(block.origin())
-                    .int32(block.entries());
-            byte[] bytes = record.bytes(block.bytes()).toBytes();
+            ByteWriter record = new ByteWriter()
+                    .putByte(1)
+                    .putLong(firstIndex)
+                    .putInt(block.origin())
+                    .putInt(block.entries());
+            byte[] bytes = record.putBytes(block.bytes()).toBytes();
             queue(to, bytes);
         }
     }
@@ -163,7 +163,7 @@ public final class DivergenceLog {
     void view(View view) {
         Recording to = recording;
         if (to != null) {
-            FrameWriter record = new FrameWriter().int8(2);
+            ByteWriter record = new ByteWriter().putByte(2);
             org.consort.host.wire.ViewCodec.write(record, view);
             queue(to, record.toBytes());
         }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.consort.host.runtime.Disk;
-import org.consort.host.wire.FrameWriter;
 import org.consort.host.wire.LastView;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,10 +101,10 @@ public final class LastViewFile {
             return Optional.empty();
         }
         try {
-            LastView read = LastView.read(Reader.of(body));
+            LastView read = LastView.read(ByteReader.of(body));
             from.position(at + HEADER_BYTES + size);
             return Optional.of(read);
-        } catch (BadFrameException e) {
+        } catch (MalformedException e) {
             return Optional.empty();
         }
     }
@@ -155,7 +155,7 @@ public final class LastViewFile {
     }
 
     private void append(LastView last) throws IOException {
-        byte[] body = last.write(new FrameWriter()).toBytes();
+        byte[] body = last.write(new ByteWriter()).toBytes();
         ByteBuffer record =
                 ByteBuffer.allocate(2 * (HEADER_BYTES + body.length)).order(ByteOrder.LITTLE_ENDIAN);
         record.putInt(body.length).putInt(checksum(body)).put(body);

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import org.consort.spi.protocol.BadFrameException;
+import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 
 /**
@@ -83,7 +83,7 @@ public final class ChunkReceiver {
         expected += bytes.remaining();
         if (offset < snapshotBytes) {
             if (expected > snapshotBytes) {
-                throw new BadFrameException("a chunk that reaches beyond the snapshot");
+                throw new MalformedException("a chunk that reaches beyond the snapshot");
             }
             write(bytes);
         } else {
@@ -127,7 +127,7 @@ public final class ChunkReceiver {
 
     private void append(ByteBuffer bytes) {
         if (tail.position() + bytes.remaining() > tailLimitBytes) {
-            throw new BadFrameException("the sponsor runs further ahead than its window");
+            throw new MalformedException("the sponsor runs further ahead than its window");
         }
         if (tail.remaining() < bytes.remaining()) {
             int capacity = Math.max(2 * tail.capacity(), tail.position() + bytes.remaining());
@@ -144,7 +144,7 @@ public final class ChunkReceiver {
         }
         int length = tail.getInt(from + 1);
         if (length < 0 || length > RECORD_LIMIT_BYTES) {
-            throw new BadFrameException("a record of " + length + " bytes");
+            throw new MalformedException("a record of " + length + " bytes");
         }
         if (available < LogTail.HEADER + length) {
             return Optional.empty();

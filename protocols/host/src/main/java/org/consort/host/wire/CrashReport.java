@@ -4,8 +4,9 @@ import java.util.HashSet;
 import java.util.Set;
 import org.consort.MemberId;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * What other members have to know of one that died: up to where it took part in the group, and without whom the group may have continued with its
@@ -48,19 +49,19 @@ public record CrashReport(
     }
 
     /** Appends it. */
-    public FrameWriter write(FrameWriter out) {
-        out.memberId(member).int64(epoch).int64(line).int64(number);
-        out.int32(leftOut.size());
-        leftOut.stream().sorted().forEach(out::int32);
-        return out.int8(isRetained ? 1 : 0);
+    public ByteWriter write(ByteWriter out) {
+        out.putId(member).putLong(epoch).putLong(line).putLong(number);
+        out.putInt(leftOut.size());
+        leftOut.stream().sorted().forEach(out::putInt);
+        return out.putByte(isRetained ? 1 : 0);
     }
 
     /**
      * Reads one, after which more may follow.
      *
-     * @throws BadFrameException if it is malformed
+     * @throws MalformedException if it is malformed
      */
-    public static CrashReport read(Reader in) {
+    public static CrashReport read(ByteReader in) {
         MemberId member = in.getId();
         long epoch = in.getLong();
         long line = in.getLong();

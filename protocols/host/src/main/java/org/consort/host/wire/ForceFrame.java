@@ -3,8 +3,9 @@ package org.consort.host.wire;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.ProtocolStack;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /** The frames that members exchange when an operator forces another stack on a group whose protocol can't order anything. */
 public sealed interface ForceFrame {
@@ -19,7 +20,7 @@ public sealed interface ForceFrame {
     long token();
 
     /** Appends it. */
-    FrameWriter write(FrameWriter out);
+    ByteWriter write(ByteWriter out);
 
     /**
      * From the member that was told to force the change: what do you hold, and could you run this stack?
@@ -28,8 +29,8 @@ public sealed interface ForceFrame {
      */
     record Ask(long token, long line, boolean hasStopped, ProtocolStack stack) implements ForceFrame {
         @Override
-        public FrameWriter write(FrameWriter out) {
-            return writeStack(out.int8(1).int64(token).int64(line).int8(hasStopped ? 1 : 0), stack);
+        public ByteWriter write(ByteWriter out) {
+            return writeStack(out.putByte(1).putLong(token).putLong(line).putByte(hasStopped ? 1 : 0), stack);
         }
     }
 
@@ -51,10 +52,10 @@ public sealed interface ForceFrame {
         }
 
         @Override
-        public FrameWriter write(FrameWriter out) {
-            out.int8(2).int64(token).int64(epoch).int64(index).int32(standing.size());
-            standing.forEach(out::int64);
-            return out.text(wedged).text(clash);
+        public ByteWriter write(ByteWriter out) {
+            out.putByte(2).putLong(token).putLong(epoch).putLong(index).putInt(standing.size());
+            standing.forEach(out::putLong);
+            return out.putText(wedged).putText(clash);
         }
 
         /** True if this member holds more than the other. */
@@ -75,8 +76,8 @@ public sealed interface ForceFrame {
     /** To the member that holds most: seal the epoch with what you hold, and continue. */
     record Go(long token, long line, boolean insists, boolean isAutomatic, ProtocolStack stack) implements ForceFrame {
         @Override
-        public FrameWriter write(FrameWriter out) {
-            out.int8(3).int64(token).int64(line).int8(insists ? 1 : 0).int8(isAutomatic ? 1 : 0);
+        public ByteWriter write(ByteWriter out) {
+            out.putByte(3).putLong(token).putLong(line).putByte(insists ? 1 : 0).putByte(isAutomatic ? 1 : 0);
             return writeStack(out, stack);
         }
     }
@@ -98,19 +99,19 @@ public sealed interface ForceFrame {
         }
 
         @Override
-        public FrameWriter write(FrameWriter out) {
-            out.int8(4).int64(token).int64(line).int64(epoch).int64(index);
+        public ByteWriter write(ByteWriter out) {
+            out.putByte(4).putLong(token).putLong(line).putLong(epoch).putLong(index);
             ViewCodec.texts(out, members);
-            return out.text(why);
+            return out.putText(why);
         }
     }
 
-    private static FrameWriter writeStack(FrameWriter out, ProtocolStack stack) {
-        return out.text(stack.protocol()).text(stack.transport()).map(stack.settings());
+    private static ByteWriter writeStack(ByteWriter out, ProtocolStack stack) {
+        return out.putText(stack.protocol()).putText(stack.transport()).putTexts(stack.settings());
     }
 
     /** Reads one. */
-    static ForceFrame read(Reader in) {
+    static ForceFrame read(ByteReader in) {
         int kind = in.getByte();
         long token = in.getLong();
         ForceFrame frame = switch (kind) {
@@ -118,17 +119,17 @@ public sealed interface ForceFrame {
             case 2 -> new Offer(token, in.getLong(), in.getLong(), readStanding(in), in.getText(), in.getText());
             case 3 -> new Go(token, in.getLong(), in.getFlag(), in.getFlag(), readStack(in));
             case 4 -> new Done(token, in.getLong(), in.getLong(), in.getLong(), readNames(in), in.getText());
-            default -> throw new BadFrameException("a force frame of unknown kind " + kind);
+            default -> throw new MalformedException("a force frame of unknown kind " + kind);
         };
         in.atEnd();
         return frame;
     }
 
-    private static ProtocolStack readStack(Reader in) {
+    private static ProtocolStack readStack(ByteReader in) {
         return new ProtocolStack(in.getText(), in.getText(), in.getTexts());
     }
 
-    private static List<Long> readStanding(Reader in) {
+    private static List<Long> readStanding(ByteReader in) {
         int count = in.count(STANDING_LIMIT, Long.BYTES);
         List<Long> standing = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -137,7 +138,7 @@ public sealed interface ForceFrame {
         return standing;
     }
 
-    private static List<String> readNames(Reader in) {
+    private static List<String> readNames(ByteReader in) {
         List<String> names = ViewCodec.texts(in);
         in.check(names.size() <= MEMBER_LIMIT, "too many members");
         return names;

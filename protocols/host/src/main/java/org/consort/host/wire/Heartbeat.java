@@ -1,7 +1,8 @@
 package org.consort.host.wire;
 
 import org.consort.View;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * What a member says about itself for as long as it is alive.
@@ -86,25 +87,25 @@ public record Heartbeat(
     }
 
     /** Appends it. */
-    public FrameWriter write(FrameWriter out) {
+    public ByteWriter write(ByteWriter out) {
         int flags = (winner ? WINNER : 0) | (member ? MEMBER : 0) | (receiverIsMember ? RECEIVER : 0);
-        return out.int64(line)
-                .int64(number)
-                .int64(epoch)
-                .int64(index)
-                .int32(size)
-                .int32(eldest)
-                .int8(flags)
-                .int64(history.origin)
-                .int64(history.entries)
-                .int64(history.digest)
-                .int64(history.minorities)
-                .int64(history.receiversNumber)
-                .int64(history.receiversDigest);
+        return out.putLong(line)
+                .putLong(number)
+                .putLong(epoch)
+                .putLong(index)
+                .putInt(size)
+                .putInt(eldest)
+                .putByte(flags)
+                .putLong(history.origin)
+                .putLong(history.entries)
+                .putLong(history.digest)
+                .putLong(history.minorities)
+                .putLong(history.receiversNumber)
+                .putLong(history.receiversDigest);
     }
 
     /** Reads one. */
-    public static Heartbeat read(Reader in) {
+    public static Heartbeat read(ByteReader in) {
         long line = in.getLong();
         long number = in.getLong();
         long epoch = in.getLong();

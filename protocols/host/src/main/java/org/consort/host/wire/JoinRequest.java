@@ -2,8 +2,9 @@ package org.consort.host.wire;
 
 import java.util.List;
 import org.consort.Member;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * A node's request to be admitted to the group.
@@ -39,21 +40,21 @@ public record JoinRequest(
     }
 
     /** Appends it. */
-    public FrameWriter write(FrameWriter out) {
-        out.int8(VERSION);
+    public ByteWriter write(ByteWriter out) {
+        out.putByte(VERSION);
         ViewCodec.write(out, joiner);
-        out.text(address);
+        out.putText(address);
         ViewCodec.texts(out, protocols);
         ViewCodec.texts(out, abstractions);
-        ViewCodec.texts(out.int64(line), others);
-        return out.int64(round).int64(retained);
+        ViewCodec.texts(out.putLong(line), others);
+        return out.putLong(round).putLong(retained);
     }
 
     /** Reads one. */
-    public static JoinRequest read(Reader in) {
+    public static JoinRequest read(ByteReader in) {
         int version = in.getByte();
         if (version != VERSION) {
-            throw new BadFrameException("a join request of version " + version + "; this node speaks " + VERSION);
+            throw new MalformedException("a join request of version " + version + "; this node speaks " + VERSION);
         }
         JoinRequest request = new JoinRequest(
                 ViewCodec.readMember(in),

@@ -1,8 +1,9 @@
 package org.consort.host.wire;
 
 import java.util.List;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * A node's response to a {@link JoinRequest}.
@@ -52,19 +53,19 @@ public record JoinResponse(
     }
 
     /** Appends it. */
-    public FrameWriter write(FrameWriter out) {
-        out.int8(verdict.ordinal()).text(why).text(transport);
+    public ByteWriter write(ByteWriter out) {
+        out.putByte(verdict.ordinal()).putText(why).putText(transport);
         ViewCodec.texts(out, addresses);
-        out.int64(number);
+        out.putLong(number);
         ViewCodec.texts(out, others);
         return out;
     }
 
     /** Reads one. */
-    public static JoinResponse read(Reader in) {
+    public static JoinResponse read(ByteReader in) {
         int verdict = in.getByte();
         if (verdict >= Verdict.values().length) {
-            throw new BadFrameException("join response " + verdict + " is not known");
+            throw new MalformedException("join response " + verdict + " is not known");
         }
         JoinResponse response = new JoinResponse(
                 Verdict.values()[verdict],
@@ -74,7 +75,7 @@ public record JoinResponse(
                 in.getLong(),
                 ViewCodec.texts(in));
         if (response.number < 0 || response.number > NUMBER_LIMIT) {
-            throw new BadFrameException("number " + response.number + " is out of range");
+            throw new MalformedException("number " + response.number + " is out of range");
         }
         in.atEnd();
         return response;

@@ -1,8 +1,9 @@
 package org.consort.host.wire;
 
 import java.util.List;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * What a node keeps on disk of the last view that its member was in.
@@ -21,19 +22,19 @@ public record LastView(CrashReport report, List<String> others, List<String> add
     }
 
     /** Appends it. */
-    public FrameWriter write(FrameWriter out) {
+    public ByteWriter write(ByteWriter out) {
         report.write(out);
         ViewCodec.texts(out, others);
         ViewCodec.texts(out, addresses);
-        return out.int8(left ? 1 : 0);
+        return out.putByte(left ? 1 : 0);
     }
 
     /**
      * Reads one.
      *
-     * @throws BadFrameException if it is malformed
+     * @throws MalformedException if it is malformed
      */
-    public static LastView read(Reader in) {
+    public static LastView read(ByteReader in) {
         LastView read = new LastView(CrashReport.read(in), ViewCodec.texts(in), ViewCodec.texts(in), in.getByte() != 0);
         in.atEnd();
         return read;

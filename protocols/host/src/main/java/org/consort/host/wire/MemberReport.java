@@ -1,6 +1,7 @@
 package org.consort.host.wire;
 
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * A member's status, as it tells the others once a second.
@@ -17,18 +18,18 @@ public record MemberReport(
         long clock, long echo, long index, long windowBytes, long callbackBytes, long pauses, long pauseMicros) {
 
     /** Appends it. */
-    public FrameWriter write(FrameWriter out) {
-        return out.int64(clock)
-                .int64(echo)
-                .int64(index)
-                .int64(windowBytes)
-                .int64(callbackBytes)
-                .int64(pauses)
-                .int64(pauseMicros);
+    public ByteWriter write(ByteWriter out) {
+        return out.putLong(clock)
+                .putLong(echo)
+                .putLong(index)
+                .putLong(windowBytes)
+                .putLong(callbackBytes)
+                .putLong(pauses)
+                .putLong(pauseMicros);
     }
 
     /** Reads one. */
-    public static MemberReport read(Reader in) {
+    public static MemberReport read(ByteReader in) {
         MemberReport read = new MemberReport(
                 in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
         in.atEnd();

@@ -2,8 +2,8 @@ package org.consort.host.wire;
 
 import java.util.List;
 import java.util.Optional;
+import org.consort.spi.MalformedException;
 import org.consort.spi.WireVersion;
-import org.consort.spi.protocol.BadFrameException;
 
 /**
  * A module of a node, and its wire version. As text: the name, a slash and the version.
@@ -20,7 +20,7 @@ public record ModuleVersion(String name, WireVersion wire) {
                     ? new ModuleVersion(text, WireVersion.FIRST)
                     : new ModuleVersion(text.substring(0, slash), WireVersion.parse(text.substring(slash + 1)));
         } catch (IllegalArgumentException e) {
-            throw new BadFrameException("a module of a version that is none: " + text);
+            throw new MalformedException("a module of a version that is none: " + text);
         }
     }
 

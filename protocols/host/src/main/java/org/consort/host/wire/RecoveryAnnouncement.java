@@ -3,8 +3,9 @@ package org.consort.host.wire;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.Member;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * A process announces that it has its member's log from before a restart.
@@ -27,23 +28,23 @@ public record RecoveryAnnouncement(Member who, List<Long> epochs) {
     }
 
     /** Writes it. */
-    public FrameWriter write(FrameWriter out) {
+    public ByteWriter write(ByteWriter out) {
         ViewCodec.write(out, who);
-        out.int32(epochs.size());
-        epochs.forEach(out::int64);
+        out.putInt(epochs.size());
+        epochs.forEach(out::putLong);
         return out;
     }
 
     /**
      * Reads one.
      *
-     * @throws BadFrameException if it is malformed
+     * @throws MalformedException if it is malformed
      */
-    public static RecoveryAnnouncement read(Reader in) {
+    public static RecoveryAnnouncement read(ByteReader in) {
         Member who = ViewCodec.readMember(in);
         int count = in.count(EPOCHS_LIMIT, Long.BYTES);
         if (count > EPOCHS_LIMIT) {
-            throw new BadFrameException("a recovery announcement with " + count + " epochs");
+            throw new MalformedException("a recovery announcement with " + count + " epochs");
         }
         List<Long> epochs = new ArrayList<>();
         for (int i = 0; i < count; i++) {

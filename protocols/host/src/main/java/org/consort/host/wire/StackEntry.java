@@ -1,8 +1,9 @@
 package org.consort.host.wire;
 
 import org.consort.ProtocolStack;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /** The log entries with which members agree on another stack. */
 public sealed interface StackEntry {
@@ -11,7 +12,7 @@ public sealed interface StackEntry {
     int WHY_LIMIT = 1 << 10;
 
     /** Appends it. */
-    FrameWriter write(FrameWriter out);
+    ByteWriter write(ByteWriter out);
 
     /**
      * A member asks for another stack.
@@ -27,12 +28,12 @@ public sealed interface StackEntry {
         }
 
         @Override
-        public FrameWriter write(FrameWriter out) {
-            return out.int8(again ? 3 : 1)
-                    .int64(token)
-                    .text(stack.protocol())
-                    .text(stack.transport())
-                    .map(stack.settings());
+        public ByteWriter write(ByteWriter out) {
+            return out.putByte(again ? 3 : 1)
+                    .putLong(token)
+                    .putText(stack.protocol())
+                    .putText(stack.transport())
+                    .putTexts(stack.settings());
         }
     }
 
@@ -46,9 +47,13 @@ public sealed interface StackEntry {
      */
     record Answer(long token, long view, boolean agrees, String why) implements StackEntry {
         @Override
-        public FrameWriter write(FrameWriter out) {
+        public ByteWriter write(ByteWriter out) {
             String said = why.length() > WHY_LIMIT ? why.substring(0, WHY_LIMIT) : why;
-            return out.int8(2).int64(token).int64(view).int8(agrees ? 1 : 0).text(said);
+            return out.putByte(2)
+                    .putLong(token)
+                    .putLong(view)
+                    .putByte(agrees ? 1 : 0)
+                    .putText(said);
         }
     }
 
@@ -59,13 +64,13 @@ public sealed interface StackEntry {
      */
     record Endpoint(long token, String address) implements StackEntry {
         @Override
-        public FrameWriter write(FrameWriter out) {
-            return out.int8(4).int64(token).text(address);
+        public ByteWriter write(ByteWriter out) {
+            return out.putByte(4).putLong(token).putText(address);
         }
     }
 
     /** Reads one. */
-    static StackEntry read(Reader in) {
+    static StackEntry read(ByteReader in) {
         int kind = in.getByte();
         long token = in.getLong();
         StackEntry entry = switch (kind) {
@@ -73,7 +78,7 @@ public sealed interface StackEntry {
             case 3 -> new Proposal(token, new ProtocolStack(in.getText(), in.getText(), in.getTexts()), true);
             case 2 -> new Answer(token, in.getLong(), in.getByte() != 0, in.getText());
             case 4 -> new Endpoint(token, in.getText());
-            default -> throw new BadFrameException("a stack entry of unknown kind " + kind);
+            default -> throw new MalformedException("a stack entry of unknown kind " + kind);
         };
         in.atEnd();
         return entry;

@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.Member;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrameException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.MemberCodec;
-import org.consort.spi.protocol.Reader;
 
 /** Views and members as bytes. */
 public final class ViewCodec {
@@ -16,21 +17,21 @@ public final class ViewCodec {
     private ViewCodec() {}
 
     /** Appends a view. */
-    public static void write(FrameWriter out, View view) {
-        out.int64(view.line()).int64(view.number()).int64(view.index());
-        out.int8(view.policy().ordinal()).int32(view.nextOrdinal());
-        out.int32(view.quorumOf().size());
-        view.quorumOf().forEach(out::text);
-        out.int32(view.size());
+    public static void write(ByteWriter out, View view) {
+        out.putLong(view.line()).putLong(view.number()).putLong(view.index());
+        out.putByte(view.policy().ordinal()).putInt(view.nextOrdinal());
+        out.putInt(view.quorumOf().size());
+        view.quorumOf().forEach(out::putText);
+        out.putInt(view.size());
         view.members().forEach(member -> write(out, member));
     }
 
     /**
      * Reads a view.
      *
-     * @throws BadFrameException if it is none
+     * @throws MalformedException if it is none
      */
-    public static View readView(Reader in) {
+    public static View readView(ByteReader in) {
         long line = in.getLong();
         long number = in.getLong();
         long index = in.getLong();
@@ -43,30 +44,30 @@ public final class ViewCodec {
             members.add(readMember(in));
         }
         if (members.isEmpty()) {
-            throw new BadFrameException("a view without members");
+            throw new MalformedException("a view without members");
         }
         return new View(line, number, index, policy, quorumOf, nextOrdinal, members);
     }
 
     /** Appends a member. */
-    public static void write(FrameWriter out, Member member) {
-        out.int32(member.ordinal())
-                .memberId(member.id())
-                .map(member.addresses())
-                .map(member.properties());
+    public static void write(ByteWriter out, Member member) {
+        out.putInt(member.ordinal())
+                .putId(member.id())
+                .putTexts(member.addresses())
+                .putTexts(member.properties());
     }
 
     /**
      * Reads a member.
      *
-     * @throws BadFrameException if it is none
+     * @throws MalformedException if it is none
      */
-    public static Member readMember(Reader in) {
+    public static Member readMember(ByteReader in) {
         return MemberCodec.read(in);
     }
 
     /** Reads texts with their number before them. */
-    public static List<String> texts(Reader in) {
+    public static List<String> texts(ByteReader in) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES);
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -76,15 +77,15 @@ public final class ViewCodec {
     }
 
     /** Appends texts with their number before them. */
-    public static void texts(FrameWriter out, List<String> texts) {
-        out.int32(texts.size());
-        texts.forEach(out::text);
+    public static void texts(ByteWriter out, List<String> texts) {
+        out.putInt(texts.size());
+        texts.forEach(out::putText);
     }
 
     private static View.Policy policy(int number) {
         View.Policy[] all = View.Policy.values();
         if (number >= all.length) {
-            throw new BadFrameException("policy " + number + " is not known");
+            throw new MalformedException("policy " + number + " is not known");
         }
         return all[number];
     }

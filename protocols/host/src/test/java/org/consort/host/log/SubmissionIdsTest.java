@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.consort.Receipt;
-import org.consort.host.wire.FrameWriter;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.junit.jupiter.api.Test;
 
 class SubmissionIdsTest {
@@ -37,10 +37,10 @@ class SubmissionIdsTest {
         for (int i = 0; i < 1500; i++) {
             take(ids, i);
         }
-        FrameWriter out = new FrameWriter();
+        ByteWriter out = new ByteWriter();
         ids.write(out);
         SubmissionIds restored = new SubmissionIds(REMEMBERED);
-        restored.read(Reader.of(out.toBytes()));
+        restored.read(ByteReader.of(out.toBytes()));
         for (int i = 1500; i < 5000; i++) {
             take(ids, i);
             take(restored, i);
@@ -52,7 +52,7 @@ class SubmissionIdsTest {
 
     @Test
     void a_table_that_claims_too_much_is_refused() {
-        byte[] bytes = new FrameWriter().int32(Integer.MAX_VALUE).toBytes();
-        assertThrows(BadFrameException.class, () -> ids.read(Reader.of(bytes)));
+        byte[] bytes = new ByteWriter().putInt(Integer.MAX_VALUE).toBytes();
+        assertThrows(MalformedException.class, () -> ids.read(ByteReader.of(bytes)));
     }
 }

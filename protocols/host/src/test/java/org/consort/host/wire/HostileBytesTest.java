@@ -16,8 +16,9 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.View;
-import org.consort.spi.protocol.BadFrameException;
-import org.consort.spi.protocol.Reader;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.junit.jupiter.api.Test;
 
 class HostileBytesTest {
@@ -27,14 +28,14 @@ class HostileBytesTest {
     private static final View VIEW = new View(9, 2, 5, View.Policy.STATIC, List.of("a", "b"), 4, List.of(MEMBER));
 
     private static byte[] viewBytes() {
-        FrameWriter out = new FrameWriter();
+        ByteWriter out = new ByteWriter();
         ViewCodec.write(out, VIEW);
         return out.toBytes();
     }
 
     @Test
     void a_view_is_read_as_it_was_written() {
-        assertEquals(VIEW, ViewCodec.readView(Reader.of(viewBytes())));
+        assertEquals(VIEW, ViewCodec.readView(ByteReader.of(viewBytes())));
     }
 
     @Test
@@ -42,7 +43,7 @@ class HostileBytesTest {
         byte[] whole = viewBytes();
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
-            assertThrows(BadFrameException.class, () -> ViewCodec.readView(Reader.of(cut)), "at " + length);
+            assertThrows(MalformedException.class, () -> ViewCodec.readView(ByteReader.of(cut)), "at " + length);
         }
     }
 
@@ -52,24 +53,24 @@ class HostileBytesTest {
         JoinRequest request = new JoinRequest(MEMBER, "at", List.of("ring"), List.of("control"), 7, List.of("b"), 8, 9);
         List<byte[]> samples = List.of(
                 viewBytes(),
-                request.write(new FrameWriter()).toBytes(),
+                request.write(new ByteWriter()).toBytes(),
                 new JoinResponse(JoinResponse.Verdict.WAIT, "why", "tcp", List.of("tcp@x"))
-                        .write(new FrameWriter())
+                        .write(new ByteWriter())
                         .toBytes(),
                 new RecoveryAnnouncement(MEMBER, List.of(1L, 2L))
-                        .write(new FrameWriter())
+                        .write(new ByteWriter())
                         .toBytes(),
-                side(random).write(new FrameWriter()).toBytes(),
+                side(random).write(new ByteWriter()).toBytes(),
                 new StackEntry.Proposal(7, ProtocolStack.of("ring").with("resilience", "2"))
-                        .write(new FrameWriter())
+                        .write(new ByteWriter())
                         .toBytes(),
                 new StackEntry.Answer(7, 3, false, "why")
-                        .write(new FrameWriter())
+                        .write(new ByteWriter())
                         .toBytes(),
                 new StackEntry.Endpoint(7, "127.0.0.1:7900")
-                        .write(new FrameWriter())
+                        .write(new ByteWriter())
                         .toBytes());
-        List<Consumer<Reader>> readers = List.of(
+        List<Consumer<ByteReader>> readers = List.of(
                 ViewCodec::readView,
                 JoinRequest::read,
                 JoinResponse::read,
@@ -87,10 +88,10 @@ class HostileBytesTest {
         }
     }
 
-    private static void readOrRefuse(Consumer<Reader> reader, byte[] sample) {
+    private static void readOrRefuse(Consumer<ByteReader> reader, byte[] sample) {
         try {
-            reader.accept(Reader.of(sample));
-        } catch (BadFrameException e) {
+            reader.accept(ByteReader.of(sample));
+        } catch (MalformedException e) {
             assertFalse(String.valueOf(e.getMessage()).isEmpty());
         }
     }

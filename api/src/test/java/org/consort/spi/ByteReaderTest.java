@@ -1,4 +1,4 @@
-package org.consort.spi.protocol;
+package org.consort.spi;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,11 +13,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.spi.Frame;
-import org.consort.spi.Slab;
+import org.consort.spi.protocol.MemberCodec;
 import org.junit.jupiter.api.Test;
 
-class ReaderTest {
+class ByteReaderTest {
 
     private static final Member MEMBER =
             new Member(7, new MemberId("ada", -3), Map.of("tcp", "10.0.0.1:7800"), Map.of("rack", "ä"));
@@ -28,7 +27,7 @@ class ReaderTest {
         frame.putCopy(ByteBuffer.wrap(new byte[] {1, 2, 3}));
         MemberCodec.write(frame, List.of(MEMBER));
 
-        Reader in = Reader.of(bytesOf(frame));
+        ByteReader in = ByteReader.of(bytesOf(frame));
 
         assertEquals(200, in.getByte());
         assertEquals(-5, in.getInt());
@@ -39,12 +38,42 @@ class ReaderTest {
     }
 
     @Test
+    void reads_what_a_writer_wrote_while_it_grew() {
+        ByteWriter out = new ByteWriter(0).putFlag(true).putShort(65_535).putDouble(-0.0);
+        out.putText("\ufffdä").putId(MEMBER.id()).putTexts(MEMBER.properties());
+        out.putList(List.of(1L, 2L), ByteWriter::putLong).putBytes(ByteBuffer.wrap(new byte[] {1, 2, 3}, 1, 2));
+        out.putRaw(new byte[] {9});
+
+        ByteReader in = ByteReader.of(out.buffer());
+
+        assertTrue(in.getFlag());
+        assertEquals(65_535, in.getShort());
+        assertEquals(0.0, in.getFiniteDouble());
+        assertEquals("\ufffdä", in.getText(5));
+        assertEquals(MEMBER.id(), in.getId());
+        assertEquals(MEMBER.properties(), in.getTexts());
+        assertEquals(List.of(1L, 2L), in.getList(2, ByteReader::getLong));
+        assertEquals(ByteBuffer.wrap(new byte[] {2, 3}), in.getBytesView(2));
+        assertArrayEquals(new byte[] {9}, in.getRest(1));
+        in.atEnd();
+    }
+
+    @Test
+    void reads_a_big_endian_buffer_as_little_endian_and_does_not_change_it() {
+        ByteBuffer buffer = ByteBuffer.wrap(new byte[] {9, 1, 0, 0, 0, 9}, 1, 4);
+        ByteReader in = ByteReader.of(buffer);
+        assertEquals(1, in.getInt());
+        in.atEnd();
+        assertEquals(0x01000000, buffer.getInt());
+    }
+
+    @Test
     void stops_at_the_end_of_its_range_and_not_at_that_of_the_slab() {
         Slab slab = Slab.of(ByteBuffer.allocate(16));
-        Reader in = new Reader(slab, 4, 6);
+        ByteReader in = new ByteReader(slab, 4, 6);
         assertEquals(0, in.getInt());
         assertEquals(2, in.remaining());
-        assertThrows(BadFrameException.class, in::getInt);
+        assertThrows(MalformedException.class, in::getInt);
         assertEquals(8, in.position());
         assertEquals(8, in.skip(2));
         in.atEnd();
@@ -52,9 +81,9 @@ class ReaderTest {
 
     @Test
     void has_a_copy_read_ahead_and_stays_where_it_is() {
-        Reader in = Reader.of(new byte[8]);
+        ByteReader in = ByteReader.of(new byte[8]);
         in.getInt();
-        Reader ahead = in.copy();
+        ByteReader ahead = in.copy();
         ahead.getInt();
         ahead.atEnd();
         assertEquals(4, in.remaining());
@@ -62,18 +91,23 @@ class ReaderTest {
 
     @Test
     void refuses_what_is_out_of_range() {
-        refuses(new Frame().putByte(2), Reader::getFlag);
-        refuses(new Frame().putLong(-1), Reader::getCounter);
-        refuses(new Frame().putLong(Reader.COUNTER_LIMIT), Reader::getCounter);
-        refuses(new Frame().putInt(-1), Reader::getOrdinal);
+        refuses(new Frame().putByte(2), ByteReader::getFlag);
+        refuses(new Frame().putLong(-1), ByteReader::getCounter);
+        refuses(new Frame().putLong(ByteReader.COUNTER_LIMIT), ByteReader::getCounter);
+        refuses(new Frame().putInt(-1), ByteReader::getOrdinal);
         refuses(new Frame().putInt(-1), in -> in.count(10, 0));
         refuses(new Frame().putInt(11), in -> in.count(10, 0));
         refuses(new Frame().putInt(Integer.MAX_VALUE), in -> in.count(Integer.MAX_VALUE, Integer.MAX_VALUE));
         refuses(new Frame().putInt(4).putByte(1), in -> in.getBytes(4));
-        refuses(new Frame().putInt(2).putByte(0xc3).putByte(0x28), Reader::getText);
-        refuses(new Frame().putInt(0).putLong(1), Reader::getId);
+        refuses(new Frame().putInt(2).putByte(0xc3).putByte(0x28), ByteReader::getText);
+        refuses(new Frame().putInt(0).putLong(1), ByteReader::getId);
         refuses(new Frame().putInt(1), in -> in.skip(-1));
-        refuses(new Frame().putByte(1), Reader::atEnd);
+        refuses(new Frame().putByte(1), ByteReader::atEnd);
+        refuses(new Frame().putInt(3), in -> in.getInt(0, 2));
+        refuses(new Frame().putLong(-1), in -> in.getLong(0, 2));
+        refuses(new Frame().putLong(Double.doubleToLongBits(Double.NaN)), ByteReader::getFiniteDouble);
+        refuses(new Frame().putInt(1), in -> in.getRest(3));
+        refuses(new Frame().putInt(1), in -> in.getRaw(Integer.MAX_VALUE));
     }
 
     @Test
@@ -88,16 +122,16 @@ class ReaderTest {
                 bad[random.nextInt(bad.length)] = (byte) random.nextInt();
             }
             try {
-                assertTrue(MemberCodec.readAll(Reader.of(bad), 2).size() <= 2);
-            } catch (BadFrameException expected) {
+                assertTrue(MemberCodec.readAll(ByteReader.of(bad), 2).size() <= 2);
+            } catch (MalformedException expected) {
                 // The only answer that is allowed.
             }
         }
     }
 
-    private static void refuses(Frame frame, Consumer<Reader> read) {
-        Reader in = Reader.of(bytesOf(frame));
-        assertThrows(BadFrameException.class, () -> read.accept(in));
+    private static void refuses(Frame frame, Consumer<ByteReader> read) {
+        ByteReader in = ByteReader.of(bytesOf(frame));
+        assertThrows(MalformedException.class, () -> read.accept(in));
     }
 
     private static byte[] bytesOf(Frame frame) {

@@ -1,0 +1,287 @@
+package org.consort.spi;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.consort.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads untrusted bytes: frames, handshakes, log entries and snapshots. Each length, count and range is checked before memory is allocated. For
+ * invalid bytes it throws {@link MalformedException} and nothing else. Numbers are little-endian. It is the counterpart of {@link ByteWriter} and
+ * {@link Frame}, and is not thread-safe.
+ *
+ * <p>Read the input to {@link #atEnd} before you act on it, so that invalid input changes nothing. To read it twice, first to check it and then to
+ * process it, use a {@link #copy} for the first pass.
+ */
+public final class ByteReader {
+
+    /** The longest text, in bytes. */
+    public static final int TEXT_LIMIT = 1 << 16;
+
+    /** Upper limit of counters. It is far below an overflow, so sums of a few counters are safe. */
+    public static final long COUNTER_LIMIT = 1L << 60;
+
+    private final @Nullable Slab slab;
+    private final ByteBuffer bytes;
+    private final int end;
+    private int position;
+
+    /** Reads a range of a slab, which must be held meanwhile. */
+    public ByteReader(Slab slab, int offset, int length) {
+        this(slab, slab.bytes(), offset, length);
+    }
+
+    private ByteReader(@Nullable Slab slab, ByteBuffer bytes, int offset, int length) {
+        this.slab = slab;
+        this.bytes = bytes;
+        this.position = offset;
+        this.end = offset + length;
+    }
+
+    /** Reads an array. */
+    public static ByteReader of(byte[] array) {
+        return new ByteReader(Slab.of(ByteBuffer.wrap(array)), 0, array.length);
+    }
+
+    /** Reads the remaining bytes of a buffer, whatever its byte order. The buffer is neither copied nor changed. */
+    public static ByteReader of(ByteBuffer buffer) {
+        ByteBuffer littleEndian = buffer.order().equals(ByteOrder.LITTLE_ENDIAN)
+                ? buffer
+                : buffer.duplicate().order(ByteOrder.LITTLE_ENDIAN);
+        return new ByteReader(null, littleEndian, buffer.position(), buffer.remaining());
+    }
+
+    /**
+     * The slab with the bytes; borrowed.
+     *
+     * @throws IllegalStateException if this reader was created from a {@link ByteBuffer}
+     */
+    public Slab slab() {
+        if (slab == null) {
+            throw new IllegalStateException("this reader reads a buffer, not a slab");
+        }
+        return slab;
+    }
+
+    /** The buffer in which {@link #position} and {@link #skip} count. It is shared: use absolute positions only. */
+    public ByteBuffer buffer() {
+        return bytes;
+    }
+
+    /** Position of the next byte in the slab or buffer. */
+    public int position() {
+        return position;
+    }
+
+    /** A reader with the same position. If it does not leave the method that creates it, it needs no allocation. */
+    public ByteReader copy() {
+        return new ByteReader(slab, bytes, position, end - position);
+    }
+
+    /** Number of bytes that were not read yet. */
+    public int remaining() {
+        return end - position;
+    }
+
+    /** Whether there are bytes that were not read yet. */
+    public boolean hasRemaining() {
+        return position < end;
+    }
+
+    /** A byte, 0 to 255. */
+    public int getByte() {
+        need(Byte.BYTES);
+        return bytes.get(position++) & 0xff;
+    }
+
+    /** A byte that is 0 or 1. */
+    public boolean getFlag() {
+        int value = getByte();
+        check(value <= 1, "a flag out of range");
+        return value == 1;
+    }
+
+    /** 2 bytes, 0 to 65,535. */
+    public int getShort() {
+        return bytes.getShort(skip(Short.BYTES)) & 0xffff;
+    }
+
+    /** 4 bytes. */
+    public int getInt() {
+        need(Integer.BYTES);
+        int value = bytes.getInt(position);
+        position += Integer.BYTES;
+        return value;
+    }
+
+    /** 4 bytes, within inclusive bounds. */
+    public int getInt(int min, int max) {
+        return (int) within(getInt(), min, max);
+    }
+
+    /** 8 bytes. */
+    public long getLong() {
+        need(Long.BYTES);
+        long value = bytes.getLong(position);
+        position += Long.BYTES;
+        return value;
+    }
+
+    /** 8 bytes, within inclusive bounds. */
+    public long getLong(long min, long max) {
+        return within(getLong(), min, max);
+    }
+
+    /** A finite number of 8 bytes. Negative zero is read as zero. */
+    public double getFiniteDouble() {
+        double value = Double.longBitsToDouble(getLong());
+        check(Double.isFinite(value), "a number that is not finite");
+        return value + 0.0;
+    }
+
+    /** A counter of 8 bytes: not negative, and below {@link #COUNTER_LIMIT}. */
+    public long getCounter() {
+        long value = getLong();
+        check(value >= 0 && value < COUNTER_LIMIT, "a counter out of range");
+        return value;
+    }
+
+    /** An integer of 4 bytes that is not negative. */
+    public int getOrdinal() {
+        int value = getInt();
+        check(value >= 0, "a negative ordinal");
+        return value;
+    }
+
+    /** A count of 4 bytes. Checks that it is within the limit, and that the remaining bytes suffice for this many elements of this minimum size. */
+    public int count(int limit, int leastBytesEach) {
+        int count = getInt();
+        check(count >= 0 && count <= limit && (long) count * leastBytesEach <= end - position, "a count out of range");
+        return count;
+    }
+
+    /** Skips bytes and returns the position of the first. */
+    public int skip(int length) {
+        check(length >= 0, "a negative length");
+        need(length);
+        int at = position;
+        position += length;
+        return at;
+    }
+
+    /** A copy of the next bytes, which have no length before them. */
+    public byte[] getRaw(int length) {
+        int at = skip(length);
+        byte[] copy = new byte[length];
+        bytes.get(at, copy);
+        return copy;
+    }
+
+    /** A view of the next bytes, which have no length before them. It is valid as long as the input. */
+    public ByteBuffer getRawView(int length) {
+        return bytes.slice(skip(length), length).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** A text of this many bytes in strict UTF-8, which has no length before it. */
+    public String getRawText(int length) {
+        byte[] utf8 = getRaw(length);
+        String text = new String(utf8, StandardCharsets.UTF_8);
+        // Decoding replaces invalid bytes with U+FFFD. A text may also contain that character, and then it encodes to
+        // the same bytes.
+        check(
+                text.indexOf(0xfffd) < 0 || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), utf8),
+                "text that is not UTF-8");
+        return text;
+    }
+
+    /** A copy of all remaining bytes, which must be within the limit. */
+    public byte[] getRest(int limit) {
+        return getRaw((int) within(remaining(), 0, limit));
+    }
+
+    /** A view of all remaining bytes. It is valid as long as the input. */
+    public ByteBuffer getRestView() {
+        return getRawView(remaining());
+    }
+
+    /** A copy of bytes, which begin with their length in 4 bytes. The length must be within the limit. */
+    public byte[] getBytes(int limit) {
+        return getRaw(count(limit, 1));
+    }
+
+    /** Like {@link #getBytes}, but a view that is valid as long as the input. */
+    public ByteBuffer getBytesView(int limit) {
+        return getRawView(count(limit, 1));
+    }
+
+    /** A text of at most {@link #TEXT_LIMIT} bytes; see {@link #getText(int)}. */
+    public String getText() {
+        return getText(TEXT_LIMIT);
+    }
+
+    /** A text in strict UTF-8, which begins with its length in 4 bytes. The length must be within the limit. */
+    public String getText(int limitBytes) {
+        return getRawText(count(limitBytes, 1));
+    }
+
+    /** Elements of at least one byte each, which begin with their number in 4 bytes. The number must be within the limit. */
+    public <T> List<T> getList(int limit, Function<ByteReader, T> element) {
+        int count = count(limit, 1);
+        List<T> elements = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            elements.add(element.apply(this));
+        }
+        return elements;
+    }
+
+    /** Names and values, in the order in which they were written. */
+    public Map<String, String> getTexts() {
+        int count = count(Integer.MAX_VALUE, 2 * Integer.BYTES);
+        Map<String, String> texts = new LinkedHashMap<>();
+        for (int i = 0; i < count; i++) {
+            texts.put(getText(), getText());
+        }
+        return texts;
+    }
+
+    /** A member's identity: name and incarnation. */
+    public MemberId getId() {
+        String name = getText();
+        long incarnation = getLong();
+        try {
+            return new MemberId(name, incarnation);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException("a member with a bad name");
+        }
+    }
+
+    /** Throws {@link MalformedException} if there are bytes left. */
+    public void atEnd() {
+        check(position == end, "bytes left over");
+    }
+
+    /** Throws {@link MalformedException} with this message if the condition is false. */
+    public void check(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new MalformedException(otherwise);
+        }
+    }
+
+    private static long within(long value, long min, long max) {
+        if (value < min || value > max) {
+            throw new MalformedException(value + " is not from " + min + " to " + max);
+        }
+        return value;
+    }
+
+    private void need(int length) {
+        check(length <= end - position, "cut off");
+    }
+}
