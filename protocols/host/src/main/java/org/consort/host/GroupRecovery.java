@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Recovers a group from its members' logs. The search for a running group continues at the same time, and whichever succeeds first counts.
- * See {@code docs/adr/0012-resuming-a-group.md}. Group's thread.
+ * See {@code docs/adr/0012-recovering-a-group.md}. Group's thread.
  */
 final class GroupRecovery implements RecoveringEpoch.Owner {
 

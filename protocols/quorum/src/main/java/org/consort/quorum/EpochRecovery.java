@@ -11,7 +11,7 @@ import org.consort.View;
 
 /**
  * Ends a recovered epoch: when its leader has committed everything in the log, it appends the view of the members that
- * have returned. See {@code docs/adr/0012-resuming-a-group.md}.
+ * have returned. See {@code docs/adr/0012-recovering-a-group.md}.
  */
 final class EpochRecovery {
 
