@@ -5,17 +5,18 @@ import java.util.function.Supplier;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.ReplyException;
+import org.consort.spi.memory.RegionView;
 
 /** A read that runs later, on another thread than the session's. */
 record DeferredRead<T>(long offset, int length, BiFunction<RegionView, StoreBuffer, T> look) {
 
     /** Runs the read, on any thread. */
-    Reply<T> done(Memory memory, String region, StoreBuffer seen) {
+    Reply<T> done(Session session, String region, StoreBuffer seen) {
         try {
             // Taken before the read, which sees at least this much.
-            Receipt position = memory.position();
+            Receipt position = session.memory().position();
             Supplier<T> looks = () -> {
-                RegionView here = memory.area(region).orElseThrow(() -> StableReader.missing(region));
+                RegionView here = session.backend().regionView(region).orElseThrow(() -> StableReader.missing(region));
                 if (offset < 0 || offset > here.sizeBytes() - length) {
                     throw new ReplyException(new Reply.Refused<>(
                             MemoryError.OUT_OF_RANGE,

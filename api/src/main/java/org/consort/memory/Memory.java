@@ -1,7 +1,6 @@
 package org.consort.memory;
 
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Receipt;
 import org.consort.Registration;
@@ -112,22 +111,4 @@ public interface Memory {
 
     /** Statistics: values by name, sorted. */
     Map<String, String> statistics();
-
-    // Used by sessions.
-
-    /**
-     * The bytes of a region at this member, for a {@link Session}; empty if there is no such region here.
-     *
-     * @throws ReplyException while the model's bundle is being updated, or while this node receives the group's state and
-     *     has no memory for both that and its own
-     */
-    Optional<RegionView> area(String region);
-
-    /**
-     * Submits everything that a session has written, and possibly an atomic operation after it, as one log entry. Settles
-     * the publication once, before the reply completes.
-     *
-     * @return the bits of the number before the atomic operation; 0 if there is none
-     */
-    CompletableFuture<Reply<Long>> publish(ReleasedWrites publication);
 }

@@ -3,6 +3,7 @@ package org.consort.memory;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
+import org.consort.spi.memory.PrimitiveType;
 
 /**
  * A type of number, and its representation in memory: little-endian, floating point as IEEE 754 bits.
@@ -12,65 +13,58 @@ import java.util.function.ToLongFunction;
 public final class NumberType<T> {
 
     /** 1 byte. */
-    public static final NumberType<Byte> BYTE = new NumberType<>("byte", 1, true, value -> value, bits -> (byte) bits);
+    public static final NumberType<Byte> BYTE =
+            new NumberType<>(PrimitiveType.BYTE, value -> value, bits -> (byte) bits);
 
     /** 2 bytes. */
     public static final NumberType<Short> SHORT =
-            new NumberType<>("short", 2, true, value -> value, bits -> (short) bits);
+            new NumberType<>(PrimitiveType.SHORT, value -> value, bits -> (short) bits);
 
     /** 4 bytes. */
-    public static final NumberType<Integer> INT = new NumberType<>("int", 4, true, value -> value, bits -> (int) bits);
+    public static final NumberType<Integer> INT =
+            new NumberType<>(PrimitiveType.INT, value -> value, bits -> (int) bits);
 
     /** 8 bytes. */
-    public static final NumberType<Long> LONG = new NumberType<>("long", 8, true, value -> value, bits -> bits);
+    public static final NumberType<Long> LONG = new NumberType<>(PrimitiveType.LONG, value -> value, bits -> bits);
 
     /** 4 bytes. */
     public static final NumberType<Float> FLOAT =
-            new NumberType<>("float", 4, false, Float::floatToRawIntBits, bits -> Float.intBitsToFloat((int) bits));
+            new NumberType<>(PrimitiveType.FLOAT, Float::floatToRawIntBits, bits -> Float.intBitsToFloat((int) bits));
 
     /** 8 bytes. */
     public static final NumberType<Double> DOUBLE =
-            new NumberType<>("double", 8, false, Double::doubleToRawLongBits, Double::longBitsToDouble);
+            new NumberType<>(PrimitiveType.DOUBLE, Double::doubleToRawLongBits, Double::longBitsToDouble);
 
     private static final List<NumberType<?>> ALL = List.of(BYTE, SHORT, INT, LONG, FLOAT, DOUBLE);
 
-    private final String name;
-    private final int width;
-    private final boolean integral;
+    private final PrimitiveType primitive;
     private final ToLongFunction<T> bits;
     private final LongFunction<T> value;
 
-    private NumberType(String name, int width, boolean integral, ToLongFunction<T> bits, LongFunction<T> value) {
-        this.name = name;
-        this.width = width;
-        this.integral = integral;
+    private NumberType(PrimitiveType primitive, ToLongFunction<T> bits, LongFunction<T> value) {
+        this.primitive = primitive;
         this.bits = bits;
         this.value = value;
     }
 
-    /** All types. The log encodes a type as its position in this list. */
+    /** All types. */
     public static List<NumberType<?>> all() {
         return ALL;
     }
 
     /** Its size in bytes. */
     public int width() {
-        return width;
+        return primitive.width();
     }
 
     /** Whether it is a whole number. */
     public boolean isIntegral() {
-        return integral;
-    }
-
-    /** A mask with a 1 for each of its bits. */
-    public long mask() {
-        return -1L >>> (Long.SIZE - 8 * width);
+        return primitive.isIntegral();
     }
 
     /** The bits of a number; the other bits are 0. */
     public long bits(T number) {
-        return bits.applyAsLong(number) & mask();
+        return bits.applyAsLong(number) & primitive.mask();
     }
 
     /** The number that these bits represent. */
@@ -78,18 +72,12 @@ public final class NumberType<T> {
         return value.apply(ofBits);
     }
 
-    /** The bits of the sum of two, wrapped or rounded as Java does. */
-    long sum(long one, long other) {
-        if (integral) {
-            return one + other & mask();
-        }
-        return width == FLOAT.width
-                ? FLOAT.bits(FLOAT.value(one) + FLOAT.value(other))
-                : DOUBLE.bits(DOUBLE.value(one) + DOUBLE.value(other));
+    PrimitiveType primitive() {
+        return primitive;
     }
 
     @Override
     public String toString() {
-        return name;
+        return primitive.toString();
     }
 }

@@ -6,6 +6,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consort.Reply;
 import org.consort.ReplyException;
+import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.RegionView;
 
 /**
  * A region as one {@link Session} sees it: numbers and bytes at offsets, little-endian, in the modes that {@link Memory}
@@ -242,7 +244,12 @@ public final class Region {
         checkAligned(type, offset);
         return attempt(() -> session.publish(
                 Optional.of(new AtomicOperation(
-                        AtomicOperation.Kind.EXCHANGE_IF, idOf(type, offset), offset, type, bits[0], bits[1])),
+                        AtomicOperation.Kind.EXCHANGE_IF,
+                        idOf(type, offset),
+                        offset,
+                        type.primitive(),
+                        bits[0],
+                        bits[1])),
                 value));
     }
 
@@ -250,7 +257,8 @@ public final class Region {
             AtomicOperation.Kind kind, NumberType<T> type, long offset, T operand) {
         checkAligned(type, offset);
         return attempt(() -> session.publish(
-                Optional.of(new AtomicOperation(kind, idOf(type, offset), offset, type, 0, type.bits(operand))),
+                Optional.of(
+                        new AtomicOperation(kind, idOf(type, offset), offset, type.primitive(), 0, type.bits(operand))),
                 type::value));
     }
 
@@ -304,7 +312,7 @@ public final class Region {
     /** The region's bytes, after a check that the range is in the region. */
     private RegionView at(long offset, long length) {
         if (area.stamp() == RegionView.ENDED) {
-            area = session.memory().area(name).orElseThrow(() -> StableReader.missing(name));
+            area = session.backend().regionView(name).orElseThrow(() -> StableReader.missing(name));
         }
         return checked(area, offset, length);
     }
@@ -338,9 +346,8 @@ public final class Region {
 
     /** Reads later, on another thread, with everything that the session has written until now. */
     private <T> CompletableFuture<Reply<T>> when(CompletableFuture<? extends Reply<?>> ready, DeferredRead<T> read) {
-        Memory memory = session.memory();
         StoreBuffer seen = seen(read);
-        return ready.thenApply(reply -> reply.isDone() ? read.done(memory, name, seen) : reply.missed());
+        return ready.thenApply(reply -> reply.isDone() ? read.done(session, name, seen) : reply.missed());
     }
 
     private StoreBuffer seen(DeferredRead<?> read) {

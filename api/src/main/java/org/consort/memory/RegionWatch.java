@@ -1,22 +1,19 @@
 package org.consort.memory;
 
-import java.util.concurrent.atomic.AtomicLong;
+import org.consort.spi.model.WatchCursor;
 
 /**
  * What is watched, and up to which index its listener has been notified. It stays valid when the member rejoins or the
  * model's bundle is updated. Each watch is for one registration.
  */
-public final class RegionWatch {
-
-    /** The position of a watch that has not started. */
-    private static final long NOW = -1;
+public final class RegionWatch extends WatchCursor.Owner {
 
     private final String region;
     private final long offset;
     private final long length;
-    private final AtomicLong told = new AtomicLong(NOW);
 
     private RegionWatch(String region, long offset, long length) {
+        super(WatchCursor.NOT_STARTED);
         this.region = region;
         this.offset = offset;
         this.length = length;
@@ -56,17 +53,7 @@ public final class RegionWatch {
     }
 
     /** The log index up to which the listener has been notified of everything; -1 before the watch begins. */
-    public long told() {
-        return told.get();
-    }
-
-    /** For the model: the listener has been notified of everything up to this index. */
-    public void told(long index) {
-        told.set(index);
-    }
-
-    /** For the model: begins here, if it has not begun. */
-    public void begin(long index) {
-        told.compareAndSet(NOW, index);
+    public long notifiedIndex() {
+        return WatchCursor.of(this).position();
     }
 }

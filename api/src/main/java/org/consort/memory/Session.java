@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.ReplyException;
+import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.MemoryBackend;
+import org.consort.spi.memory.ReleasedWrites;
 
 /**
  * One thread's access to the memory. It owns the <em>write set</em>: everything that the thread has written and not
@@ -40,6 +43,7 @@ public final class Session {
     private record Confirmed(boolean ever, long index, long nanos) {}
 
     private final Memory memory;
+    private final MemoryBackend backend;
     private final LongSupplier nanoTime;
     private final StoreBuffer own = new StoreBuffer();
     private final List<CompletableFuture<?>> replies = new ArrayList<>();
@@ -52,7 +56,12 @@ public final class Session {
     private volatile Confirmed confirmed = new Confirmed(false, 0, 0);
 
     private Session(Memory memory, LongSupplier nanoTime) {
+        if (!(memory instanceof MemoryBackend implementation)) {
+            throw new IllegalArgumentException(memory.getClass().getName()
+                    + " does not implement MemoryBackend: use the object that group.get(Memory.class) returns");
+        }
         this.memory = memory;
+        this.backend = implementation;
         this.nanoTime = nanoTime;
     }
 
@@ -177,6 +186,10 @@ public final class Session {
         return memory;
     }
 
+    MemoryBackend backend() {
+        return backend;
+    }
+
     /** True if the session has no writes of its own that reads have to include. */
     boolean isClean() {
         return clean;
@@ -210,11 +223,11 @@ public final class Session {
     /** Publishes the write set, with an atomic operation after it. */
     <T> CompletableFuture<Reply<T>> publish(Optional<AtomicOperation> atomic, Function<Long, T> value) {
         absorb();
-        ReleasedWrites publication = own.publish(atomic);
+        PendingRelease publication = own.publish(atomic);
         clean = false;
         CompletableFuture<Reply<Long>> reply;
         try {
-            reply = memory.publish(publication);
+            reply = backend.publish(publication);
         } catch (RuntimeException e) {
             publication.settle(ReleasedWrites.Fate.RETURNED);
             throw e;
@@ -222,6 +235,9 @@ public final class Session {
         replies.removeIf(CompletableFuture::isDone);
         if (!reply.isDone()) {
             replies.add(reply);
+        } else if (publication.fate() == ReleasedWrites.Fate.OPEN) {
+            // Rejected before it was submitted, for example while the model's bundle is being updated.
+            publication.settle(ReleasedWrites.Fate.RETURNED);
         }
         return reply.thenApply(told -> told.map(value));
     }

@@ -4,6 +4,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.consort.Reply;
 import org.consort.ReplyException;
+import org.consort.spi.memory.RegionView;
 
 /** Reads a region's bytes repeatedly, until it has seen them as of one log position. */
 final class StableReader {

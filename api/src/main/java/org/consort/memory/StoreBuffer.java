@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.Optional;
+import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.ReleasedWrites;
 
 /**
  * The writes of a session that it can't read from the replica yet: those that wait for a release, and those that were
@@ -13,7 +15,7 @@ import java.util.Optional;
  */
 final class StoreBuffer {
 
-    private final Deque<ReleasedWrites> underWay;
+    private final Deque<PendingRelease> underWay;
     private WriteSet waiting;
 
     /** The size of an entry with all pending writes. */
@@ -23,7 +25,7 @@ final class StoreBuffer {
         this(new WriteSet(), new ArrayDeque<>());
     }
 
-    private StoreBuffer(WriteSet waiting, Collection<ReleasedWrites> underWay) {
+    private StoreBuffer(WriteSet waiting, Collection<PendingRelease> underWay) {
         this.waiting = waiting;
         this.underWay = new ArrayDeque<>(underWay);
     }
@@ -47,8 +49,8 @@ final class StoreBuffer {
     }
 
     /** Publishes all writes that wait. */
-    ReleasedWrites publish(Optional<AtomicOperation> atomic) {
-        ReleasedWrites publication = new ReleasedWrites(waiting, atomic);
+    PendingRelease publish(Optional<AtomicOperation> atomic) {
+        PendingRelease publication = new PendingRelease(waiting, atomic);
         underWayCost += waiting.cost();
         waiting = new WriteSet();
         underWay.addLast(publication);
@@ -58,11 +60,11 @@ final class StoreBuffer {
     /** Processes publications that are settled. Writes that were returned wait again, except for bytes that were overwritten since. */
     void absorb() {
         while (!underWay.isEmpty() && underWay.getFirst().fate() != ReleasedWrites.Fate.OPEN) {
-            ReleasedWrites first = underWay.removeFirst();
+            PendingRelease first = underWay.removeFirst();
             underWayCost -= first.writes().cost();
             if (first.fate() == ReleasedWrites.Fate.RETURNED) {
                 WriteSet back = first.writes();
-                for (ReleasedWrites newer : underWay) {
+                for (PendingRelease newer : underWay) {
                     back = back.without(newer.writes());
                 }
                 waiting = back.under(waiting);
@@ -80,8 +82,8 @@ final class StoreBuffer {
         long decided = waiting.mask(region, offset, width);
         long own = decided;
         long bits = waiting.bits(region, offset, width);
-        for (Iterator<ReleasedWrites> newest = underWay.descendingIterator(); newest.hasNext(); ) {
-            ReleasedWrites publication = newest.next();
+        for (Iterator<PendingRelease> newest = underWay.descendingIterator(); newest.hasNext(); ) {
+            PendingRelease publication = newest.next();
             long more = publication.writes().mask(region, offset, width) & ~decided;
             decided |= more;
             if (isOwn(publication)) {
@@ -96,8 +98,8 @@ final class StoreBuffer {
     void over(long region, long offset, byte[] replica) {
         boolean[] decided = new boolean[replica.length];
         waiting.over(region, offset, replica, decided);
-        for (Iterator<ReleasedWrites> newest = underWay.descendingIterator(); newest.hasNext(); ) {
-            ReleasedWrites publication = newest.next();
+        for (Iterator<PendingRelease> newest = underWay.descendingIterator(); newest.hasNext(); ) {
+            PendingRelease publication = newest.next();
             if (isOwn(publication)) {
                 publication.writes().over(region, offset, replica, decided);
             } else {
@@ -106,7 +108,7 @@ final class StoreBuffer {
         }
     }
 
-    private static boolean isOwn(ReleasedWrites publication) {
+    private static boolean isOwn(PendingRelease publication) {
         return publication.fate() == ReleasedWrites.Fate.OPEN || publication.fate() == ReleasedWrites.Fate.RETURNED;
     }
 }

@@ -1,5 +1,7 @@
 package org.consort.memory;
 
+import org.consort.spi.memory.RegionView;
+
 /** Placeholder for the area of a region that was not looked up yet. */
 final class UnresolvedRegion implements RegionView {
 

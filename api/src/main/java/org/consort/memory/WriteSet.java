@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consort.spi.memory.WrittenRange;
 import org.jspecify.annotations.Nullable;
 
 /**

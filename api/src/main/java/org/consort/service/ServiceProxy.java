@@ -3,23 +3,26 @@ package org.consort.service;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import org.consort.spi.service.Invocation;
+import org.consort.spi.service.ServiceInterface;
+import org.consort.spi.service.ServiceInvoker;
 import org.jspecify.annotations.Nullable;
 
 /** Turns method calls into invocations of a service, and their outcomes into results and exceptions. Thread-safe. */
 final class ServiceProxy implements InvocationHandler {
 
-    private final Services services;
+    private final ServiceInvoker invoker;
     private final Class<?> type;
     private final ServiceInterface methods;
     private final String name;
     private final Duration timeout;
 
-    ServiceProxy(Services services, Class<?> type, String name, Duration timeout) {
+    ServiceProxy(ServiceInvoker invoker, Class<?> type, String name, Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
             throw new IllegalArgumentException("a timeout of " + timeout + " with service '" + name
                     + "': use 1 ms at least, or no call could return a result");
         }
-        this.services = services;
+        this.invoker = invoker;
         this.type = type;
         this.methods = new ServiceInterface(type);
         this.name = name;
@@ -34,7 +37,7 @@ final class ServiceProxy implements InvocationHandler {
         }
         @Nullable Object[] given = arguments == null ? new Object[0] : arguments;
         Invocation invocation = new Invocation(name, methods.method(method), given);
-        return invocation.method().isAsynchronous() ? services.invoke(invocation) : services.await(invocation, timeout);
+        return invocation.method().isAsynchronous() ? invoker.invoke(invocation) : invoker.await(invocation, timeout);
     }
 
     private Object ofObject(Object self, Method method, @Nullable Object @Nullable [] arguments) {

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.consort.Registration;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
-import org.jspecify.annotations.Nullable;
+import org.consort.spi.service.ServiceInvoker;
 
 /**
  * Makes plain objects highly available. Each member that carries a service has an object of it, and every call is an entry of the group's log.
@@ -90,34 +90,13 @@ public interface Services {
      * @throws IllegalArgumentException if the type is not an interface or can't be encoded, or the timeout is less than 1 ms
      */
     default <T> T proxy(Class<T> type, String name, Duration timeout) {
-        check(type, name);
-        ServiceProxy handler = new ServiceProxy(this, type, name, timeout);
+        if (!(this instanceof ServiceInvoker invoker)) {
+            throw new UnsupportedOperationException(getClass().getName() + " does not implement ServiceInvoker");
+        }
+        ServiceProxy handler = new ServiceProxy(invoker, type, ServiceNames.check(name), timeout);
+        invoker.check(type, name);
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
-
-    /**
-     * Checks the type and the name of a proxy.
-     *
-     * @throws IllegalArgumentException if the type is not an interface or can't be encoded, or the name is invalid
-     */
-    void check(Class<?> type, String name);
-
-    /**
-     * Calls a service. Used by proxies.
-     *
-     * @return completes on the callback thread; exceptionally with {@link NotExecutedException}, {@link OutcomeUnknownException},
-     *     {@link ServiceInvocationException}, or an exception that the method declares
-     */
-    CompletableFuture<@Nullable Object> invoke(Invocation invocation);
-
-    /**
-     * Calls a service and waits for the result. Used by proxies. Any thread may call this, except the group's thread.
-     *
-     * @param timeout the timeout
-     * @throws Throwable the exceptions with which {@link #invoke} completes, and {@link OutcomeUnknownException} after the timeout
-     */
-    @Nullable
-    Object await(Invocation invocation, Duration timeout) throws Throwable;
 
     /**
      * Notifies the listener of the services that this member knows: as soon as it is in the group and can call them, and whenever they or their

@@ -1,7 +1,6 @@
 package org.consort.spi.model;
 
-import java.util.Optional;
-import org.consort.Outcome;
+import java.util.Map;
 
 /**
  * One abstraction model in one group at one node, from {@link org.consort.Node#join} on. It has the API object that users hold, and creates the state
@@ -13,7 +12,8 @@ import org.consort.Outcome;
  *
  * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state that the old one has saved, and
  * gets none of its objects. If the type of the API is an interface, users keep the objects that they have. The host repeats their registrations with
- * the new version's API, if they were made by methods that return a {@link org.consort.Registration}.
+ * the new version's API, if they were made by methods that return a {@link org.consort.Registration}. The object that users hold also
+ * implements the other public interfaces of the API object that come from the same bundle as {@link ModelFactory#type}.
  */
 public interface Model {
 
@@ -34,14 +34,14 @@ public interface Model {
     StateMachine machine(StateMachineContext context);
 
     /**
-     * The object that replaces {@link #api} for users during an update, after the old version has stopped and before the new one starts. Called when
-     * the old version stops. The object's class must not come from the bundle that is being updated, because that is gone by then. It can come from
-     * the API's bundle, for example.
+     * Detaches this version from its users for a bundle update, and returns the results that API methods keep returning until the next
+     * version starts. During that time, registrations are saved for the next version. All other calls are rejected with
+     * {@link org.consort.Outcome.Reason#BUSY}.
      *
-     * @param refusal the outcome of all submissions
-     * @return empty if there is no such object: calls then throw {@link IllegalStateException}
+     * @return the results by method name. A {@code void} method that has an entry does nothing. No result may refer to a class of the bundle
+     *     that is being updated
      */
-    default Optional<Object> absent(Outcome.Rejected refusal) {
-        return Optional.empty();
+    default Map<String, Object> detach() {
+        return Map.of();
     }
 }

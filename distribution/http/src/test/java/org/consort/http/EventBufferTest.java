@@ -16,10 +16,11 @@ import org.consort.Message;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
-import org.consort.control.AbsentControl;
+import org.consort.control.Control;
 import org.consort.control.History;
 import org.consort.control.HistoryHead;
 import org.consort.testkit.abstraction.StubGroup;
+import org.consort.testkit.abstraction.UpdatableApi;
 import org.junit.jupiter.api.Test;
 
 class EventBufferTest {
@@ -27,10 +28,9 @@ class EventBufferTest {
     private static final MemberId A = new MemberId("a", 1);
     private static final MemberId B = new MemberId("b", 1);
 
-    static final AbsentControl CONTROL = new AbsentControl(
-            new Outcome.Rejected(Outcome.Reason.BUSY, ""),
-            new History(new HistoryHead(3, "ab12"), List.of()),
-            Map.of());
+    static final Control CONTROL = UpdatableApi.detached(
+            Control.class,
+            Map.of("history", new History(new HistoryHead(3, "ab12"), List.of()), "statistics", Map.of()));
 
     private final EventBuffer events = new EventBuffer(new StubGroup(() -> A, () -> view(1, 1, A), () -> CONTROL));
 

@@ -7,22 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Outcome;
 import org.consort.Reply;
-import org.consort.equilibrium.AbsentEquilibrium;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.CustomKind;
+import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.Midpoint;
+import org.consort.testkit.abstraction.UpdatableApi;
 import org.junit.jupiter.api.Test;
 
 class EquilibriumRequestTest {
 
     private static final AgreementInfo LOAD =
             new AgreementInfo("load", 7, new Average(0.1), Optional.empty(), Optional.empty(), "");
-    private static final AbsentEquilibrium EQUILIBRIUM = new AbsentEquilibrium(
-            new Outcome.Rejected(Outcome.Reason.BUSY, "being replaced"), Map.of("load", LOAD), Map.of());
+    private static final Equilibrium EQUILIBRIUM =
+            UpdatableApi.detached(Equilibrium.class, Map.of("agreements", Map.of("load", LOAD)));
 
     @Test
     void kinds_are_read_as_people_write_them() {
@@ -52,7 +52,7 @@ class EquilibriumRequestTest {
 
     @Test
     void anything_but_an_answer_is_told() {
-        says("being replaced", () -> asked("propose", "load", "1").propose());
+        says("the model is being updated", () -> asked("propose", "load", "1").propose());
         says("rejected, and surely not done: BUSY", () -> asked("list").answer(EQUILIBRIUM.drop("load")));
         says(
                 "nothing has changed: NOT_SETTLED",

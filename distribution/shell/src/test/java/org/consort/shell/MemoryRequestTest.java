@@ -6,18 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Outcome;
-import org.consort.Receipt;
 import org.consort.Reply;
-import org.consort.memory.AbsentMemory;
+import org.consort.memory.Memory;
 import org.consort.memory.MemoryError;
 import org.consort.memory.NumberType;
+import org.consort.testkit.abstraction.UpdatableApi;
 import org.junit.jupiter.api.Test;
 
 class MemoryRequestTest {
 
-    private static final AbsentMemory MEMORY = new AbsentMemory(
-            new Outcome.Rejected(Outcome.Reason.BUSY, "being replaced"), Map.of(), Map.of(), new Receipt(1, 1));
+    private static final Memory MEMORY = UpdatableApi.detached(Memory.class, Map.of("regions", Map.of()));
 
     @Test
     void numbers_are_read_as_people_write_them() {

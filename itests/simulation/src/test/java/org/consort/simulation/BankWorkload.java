@@ -20,6 +20,7 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
+import org.consort.spi.model.WatchCursor;
 import org.consort.spi.protocol.Tally;
 import org.consort.testkit.check.LockSafety;
 import org.consort.testkit.check.StrictSerializability;
@@ -83,8 +84,8 @@ final class BankWorkload extends WrappedFactory {
                         model.machine(flaw.bend(context)),
                         context,
                         () -> {
-                            if (flaw == BankFlaw.FORGETS_WATCHES && watch.told() >= 0) {
-                                watch.told(Math.max(watch.told(), api.revision()));
+                            if (flaw == BankFlaw.FORGETS_WATCHES && watch.notifiedRevision() >= 0) {
+                                WatchCursor.of(watch).moveTo(Math.max(watch.notifiedRevision(), api.revision()));
                             }
                         },
                         () -> client.act(api));

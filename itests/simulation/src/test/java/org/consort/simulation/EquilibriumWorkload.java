@@ -88,8 +88,8 @@ final class EquilibriumWorkload extends WrappedFactory {
             }
 
             @Override
-            public Optional<Object> absent(org.consort.Outcome.Rejected refusal) {
-                return model.absent(refusal);
+            public Map<String, Object> detach() {
+                return model.detach();
             }
 
             @Override

@@ -4,10 +4,8 @@ import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Group;
-import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.machine.MemoryFactory;
 import org.consort.spi.Settings;
@@ -144,8 +142,8 @@ final class LitmusModel extends WrappedFactory {
             }
 
             @Override
-            public Optional<Object> absent(Outcome.Rejected refusal) {
-                return model.absent(refusal);
+            public Map<String, Object> detach() {
+                return model.detach();
             }
 
             @Override

@@ -16,8 +16,9 @@ import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
-import org.consort.memory.ReleasedWrites;
 import org.consort.memory.Session;
+import org.consort.spi.memory.MemoryBackend;
+import org.consort.spi.memory.ReleasedWrites;
 import org.consort.testkit.check.MemoryOrder.Operation;
 import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
@@ -218,7 +219,9 @@ final class MemoryClient {
     /** Planted flaw: what was published counts as applied at once. */
     private static Memory forgetful(Memory memory) {
         return (Memory) Proxy.newProxyInstance(
-                MemoryClient.class.getClassLoader(), new Class<?>[] {Memory.class}, (proxy, method, arguments) -> {
+                MemoryClient.class.getClassLoader(),
+                new Class<?>[] {Memory.class, MemoryBackend.class},
+                (proxy, method, arguments) -> {
                     try {
                         Object result = method.invoke(memory, arguments);
                         if (method.getName().equals("publish")) {

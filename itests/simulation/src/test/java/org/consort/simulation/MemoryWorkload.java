@@ -15,6 +15,7 @@ import org.consort.spi.Settings;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
+import org.consort.spi.model.WatchCursor;
 import org.consort.testkit.check.MemoryOrder;
 import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
@@ -93,8 +94,8 @@ final class MemoryWorkload extends WrappedFactory {
             }
 
             @Override
-            public Optional<Object> absent(org.consort.Outcome.Rejected refusal) {
-                return model.absent(refusal);
+            public Map<String, Object> detach() {
+                return model.detach();
             }
 
             @Override
@@ -113,8 +114,9 @@ final class MemoryWorkload extends WrappedFactory {
     }
 
     private void forget(RegionWatch watch, Memory present) {
-        if (flaw == MemoryFlaw.FORGETS_WATCHES && watch.told() >= 0) {
-            watch.told(Math.max(watch.told(), present.position().index()));
+        if (flaw == MemoryFlaw.FORGETS_WATCHES && watch.notifiedIndex() >= 0) {
+            WatchCursor.of(watch)
+                    .moveTo(Math.max(watch.notifiedIndex(), present.position().index()));
         }
     }
 }

@@ -1,9 +1,7 @@
 package org.consort.control.machine;
 
-import java.util.Optional;
+import java.util.Map;
 import org.consort.Group;
-import org.consort.Outcome;
-import org.consort.control.AbsentControl;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
@@ -34,7 +32,7 @@ final class ControlModel implements Model {
     }
 
     @Override
-    public Optional<Object> absent(Outcome.Rejected refusal) {
-        return Optional.of(new AbsentControl(refusal, api.history(), api.statistics()));
+    public Map<String, Object> detach() {
+        return Map.of("history", api.history(), "statistics", Map.copyOf(api.statistics()));
     }
 }

@@ -1,9 +1,7 @@
 package org.consort.database.machine;
 
-import java.util.Optional;
+import java.util.Map;
 import org.consort.Group;
-import org.consort.Outcome;
-import org.consort.database.AbsentDatabase;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
@@ -32,7 +30,16 @@ final class DatabaseModel implements Model {
     }
 
     @Override
-    public Optional<Object> absent(Outcome.Rejected refusal) {
-        return Optional.of(new AbsentDatabase(refusal, api.tables(), api.statistics(), api.revision()));
+    public Map<String, Object> detach() {
+        long revision = api.revision();
+        return Map.of(
+                "tables",
+                Map.copyOf(api.tables()),
+                "revision",
+                revision,
+                "oldestRevision",
+                revision,
+                "statistics",
+                Map.copyOf(api.statistics()));
     }
 }

@@ -52,7 +52,7 @@ final class HistoryReader {
         if (watchers.isEmpty()) {
             position.set(start);
         }
-        if (watcher.watch().told() < position.get()) {
+        if (watcher.watch().notifiedRevision() < position.get()) {
             return false;
         }
         watcher.follow(watchers, position);

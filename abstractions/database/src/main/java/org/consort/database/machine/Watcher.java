@@ -9,6 +9,7 @@ import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.database.machine.HistoryReader.Place;
 import org.consort.spi.model.IntervalTree;
+import org.consort.spi.model.WatchCursor;
 
 /** One registration. Callback thread, except for {@link #close}. */
 final class Watcher {
@@ -40,7 +41,7 @@ final class Watcher {
     void follow(IntervalTree<Place, Watcher> index, AtomicLong position) {
         place.close();
         place = index.add(from, to, this);
-        watch.follow(position);
+        WatchCursor.of(watch).follow(position);
     }
 
     /** Any thread. */
@@ -52,14 +53,14 @@ final class Watcher {
     /** The watch keeps its position. */
     private void leave() {
         place.close();
-        watch.follow(new AtomicLong(watch.told()));
+        WatchCursor.of(watch).follow(new AtomicLong(watch.notifiedRevision()));
     }
 
     /** Reports a write. */
     void changed(long revision, NavigableMap<Place, RowEvent> events) {
-        if (isOpen() && watch.told() < revision) {
+        if (isOpen() && watch.notifiedRevision() < revision) {
             List<RowEvent> own = List.copyOf(events.subMap(from, to).values());
-            watch.told(revision);
+            WatchCursor.of(watch).moveTo(revision);
             call(() -> listener.changed(revision, own));
         }
     }
@@ -67,11 +68,11 @@ final class Watcher {
     /** Continues at another position, and reports that if the watch begins before this revision. */
     void skip(AtomicLong position, long begin) {
         if (isOpen()) {
-            long after = watch.told();
+            long after = watch.notifiedRevision();
             long last = position.get();
-            watch.follow(position);
+            WatchCursor.of(watch).follow(position);
             if (after < begin) {
-                watch.told(last);
+                WatchCursor.of(watch).moveTo(last);
                 registry.counters().compacted.increment();
                 call(() -> listener.compacted(after, last));
             }

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Registration;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
+import org.consort.spi.model.WatchCursor;
 
 /**
  * Notifies listeners of the events in the history, on the callback thread. Watches that are up to date share one reader. Those
@@ -50,7 +51,7 @@ final class Watchers {
         }
         added.add(watcher);
         registry.serving().ifPresent(machine -> {
-            watch.begin(machine.state().store().revision());
+            WatchCursor.of(watch).startAt(machine.state().store().revision());
             wake(machine);
         });
         return () -> {
@@ -74,7 +75,7 @@ final class Watchers {
     /** A state machine starts to serve, with its initial state, in a view of this line. */
     void begin(DatabaseStateMachine machine, long inLine) {
         long revision = machine.state().store().revision();
-        added.forEach(watcher -> watcher.watch().begin(revision));
+        added.forEach(watcher -> WatchCursor.of(watcher.watch()).startAt(revision));
         adopted.accumulateAndGet(line == 0 || line == inLine ? revision : OTHER_LINE, Math::min);
         line = inLine;
         wake(machine);
@@ -118,12 +119,12 @@ final class Watchers {
 
     /** Gives a watch to a reader. If it begins before both, it has to wait until the late ones have caught up. */
     private void admit(Watcher watcher, long revision) {
-        watcher.watch().begin(revision);
-        if (watcher.watch().told() < begin) {
+        WatchCursor.of(watcher.watch()).startAt(revision);
+        if (watcher.watch().notifiedRevision() < begin) {
             watcher.skip(new AtomicLong(begin), begin);
         }
         if (!current.add(watcher, revision)
-                && !late.add(watcher, watcher.watch().told())) {
+                && !late.add(watcher, watcher.watch().notifiedRevision())) {
             added.add(watcher);
         }
     }

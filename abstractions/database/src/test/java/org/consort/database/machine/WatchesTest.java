@@ -57,7 +57,7 @@ class WatchesTest {
 
         Checked open() {
             register();
-            told = watch.told();
+            told = watch.notifiedRevision();
             open.add(this);
             return this;
         }
@@ -76,7 +76,7 @@ class WatchesTest {
                     this + " at " + revision);
             told = revision;
             calls++;
-            assertEquals(told, watch.told());
+            assertEquals(told, watch.notifiedRevision());
         }
 
         @Override
@@ -86,7 +86,7 @@ class WatchesTest {
                 missesNothingUpTo(after);
             }
             told = to;
-            assertEquals(told, watch.told());
+            assertEquals(told, watch.notifiedRevision());
         }
 
         void missesNothingUpTo(long revision) {
@@ -149,7 +149,8 @@ class WatchesTest {
             node.settle();
             bytes += allocatedBytes() - before;
             assertEquals(1, calls[i]);
-            assertEquals(revision, watches.get(calls.length - 1).told(), "told to one that was not touched");
+            assertEquals(
+                    revision, watches.get(calls.length - 1).notifiedRevision(), "told to one that was not touched");
         }
         assertEquals(1_000, IntStream.of(calls).sum());
         // A list of all watches has 80,000 bytes.
@@ -279,7 +280,7 @@ class WatchesTest {
         }
         node.settle();
         open.forEach(watch -> watch.missesNothingUpTo(index));
-        closed.forEach(watch -> watch.missesNothingUpTo(watch.watch.told()));
+        closed.forEach(watch -> watch.missesNothingUpTo(watch.watch.notifiedRevision()));
         assertTrue(open.stream().mapToInt(watch -> watch.calls).sum() > 0);
     }
 
@@ -305,7 +306,7 @@ class WatchesTest {
             Checked gone = open.remove(random.below(open.size()));
             gone.registrations.forEach(Registration::close);
             // Otherwise it has not been told yet that the member has adopted an earlier state.
-            if (gone.watch.told() <= index) {
+            if (gone.watch.notifiedRevision() <= index) {
                 closed.add(gone);
             }
         }

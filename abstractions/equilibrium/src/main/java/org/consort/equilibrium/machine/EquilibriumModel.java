@@ -1,9 +1,7 @@
 package org.consort.equilibrium.machine;
 
-import java.util.Optional;
+import java.util.Map;
 import org.consort.Group;
-import org.consort.Outcome;
-import org.consort.equilibrium.AbsentEquilibrium;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
@@ -31,7 +29,7 @@ final class EquilibriumModel implements Model {
     }
 
     @Override
-    public Optional<Object> absent(Outcome.Rejected refusal) {
-        return Optional.of(new AbsentEquilibrium(refusal, api.agreements(), api.statistics()));
+    public Map<String, Object> detach() {
+        return Map.of("agreements", Map.copyOf(api.agreements()), "statistics", Map.copyOf(api.statistics()));
     }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.consort.memory.ReleasedWrites;
+import org.consort.spi.memory.ReleasedWrites;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -19,15 +19,16 @@ import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
 import org.consort.memory.RegionInfo;
 import org.consort.memory.RegionListener;
-import org.consort.memory.RegionView;
 import org.consort.memory.RegionWatch;
-import org.consort.memory.ReleasedWrites;
+import org.consort.spi.memory.MemoryBackend;
+import org.consort.spi.memory.RegionView;
+import org.consort.spi.memory.ReleasedWrites;
 
 /**
  * The {@link Memory} that users call, on any thread and across all incarnations of the member. It turns calls into log
  * entries, and outcomes into replies.
  */
-final class MemoryApi implements Memory {
+final class MemoryApi implements Memory, MemoryBackend {
 
     private static final MemoryState NOTHING_YET = new MemoryState();
 
@@ -151,7 +152,7 @@ final class MemoryApi implements Memory {
     }
 
     @Override
-    public Optional<RegionView> area(String region) {
+    public Optional<RegionView> regionView(String region) {
         MemoryState state = state();
         RegionBytes found = state.regions().get(region);
         boolean gone = found != null && found.stamp() == RegionView.ENDED;
@@ -161,14 +162,13 @@ final class MemoryApi implements Memory {
                     "this node has released its regions to make room for the group's, and does not have those yet: "
                             + group.stateDetail()));
         }
-        return gone ? area(region) : Optional.ofNullable(found);
+        return gone ? regionView(region) : Optional.ofNullable(found);
     }
 
     @Override
     public CompletableFuture<Reply<Long>> publish(ReleasedWrites publication) {
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
-            publication.settle(ReleasedWrites.Fate.RETURNED);
             return notYet();
         }
         long token = registry.register(publication);

@@ -1,9 +1,7 @@
 package org.consort.memory.machine;
 
-import java.util.Optional;
+import java.util.Map;
 import org.consort.Group;
-import org.consort.Outcome;
-import org.consort.memory.AbsentMemory;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
@@ -32,10 +30,16 @@ final class MemoryModel implements Model {
     }
 
     @Override
-    public Optional<Object> absent(Outcome.Rejected refusal) {
-        AbsentMemory absent = new AbsentMemory(refusal, api.regions(), api.statistics(), api.position());
-        // Sessions no longer read from here: they ask the current stand-in or model, and so find the next version.
+    public Map<String, Object> detach() {
+        Map<String, Object> results = Map.of(
+                "regions",
+                Map.copyOf(api.regions()),
+                "statistics",
+                Map.copyOf(api.statistics()),
+                "position",
+                api.position());
+        // Sessions no longer read from here: they ask the API again, and so find the next version.
         registry.serving().ifPresent(machine -> machine.state().regions().close());
-        return Optional.of(absent);
+        return results;
     }
 }

@@ -20,7 +20,7 @@ import org.consort.View;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.MemoryError;
 import org.consort.memory.RegionInfo;
-import org.consort.memory.ReleasedWrites;
+import org.consort.spi.memory.ReleasedWrites;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;

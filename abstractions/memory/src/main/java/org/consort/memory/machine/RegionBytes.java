@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.consort.memory.RegionView;
+import org.consort.spi.memory.RegionView;
 import org.jspecify.annotations.Nullable;
 
 /**

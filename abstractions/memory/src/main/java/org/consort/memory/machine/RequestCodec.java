@@ -4,10 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consort.memory.AtomicOperation;
-import org.consort.memory.NumberType;
-import org.consort.memory.ReleasedWrites;
-import org.consort.memory.WrittenRange;
+import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.ReleasedWrites;
+import org.consort.spi.memory.WrittenRange;
 
 /** Encodes requests as log entries. The first byte is the kind of request. */
 final class RequestCodec {
@@ -50,7 +49,7 @@ final class RequestCodec {
         out.u8(1 + atomic.kind().ordinal())
                 .i64(atomic.region())
                 .i64(atomic.offset())
-                .u8(NumberType.all().indexOf(atomic.type()))
+                .u8(atomic.type().ordinal())
                 .i64(atomic.expected())
                 .i64(atomic.operand());
     }

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.consort.memory.MemoryEvent;
 import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
+import org.consort.spi.model.WatchCursor;
 
 /**
  * One registration. The group's thread puts events into a bounded queue, and the callback thread delivers them to the
@@ -80,10 +81,10 @@ final class Watcher {
     void begin(MemoryStateMachine machine, long index, boolean isOther) {
         // A watch that has already reported something may have missed events before the state that this state machine
         // has adopted.
-        if (watch.told() >= 0) {
+        if (watch.notifiedIndex() >= 0) {
             queue.add(new Event(isOther ? Kind.MISSED : Kind.BEGAN, index, List.of(), 0));
         }
-        watch.begin(index);
+        WatchCursor.of(watch).startAt(index);
         // A callback that was scheduled in the previous incarnation may never run.
         awake.set(true);
         machine.context().callback(() -> tell(machine));
@@ -159,9 +160,9 @@ final class Watcher {
     }
 
     private void tell(MemoryStateMachine machine, Event event) {
-        long told = watch.told();
+        long told = watch.notifiedIndex();
         switch (event.kind()) {
-            case REACHED -> watch.told(Math.max(told, event.index()));
+            case REACHED -> WatchCursor.of(watch).moveTo(Math.max(told, event.index()));
             case BEGAN -> {
                 if (told != event.index()) {
                     skip(told, event.index());
@@ -171,7 +172,7 @@ final class Watcher {
             case MISSED -> skip(told, event.index());
             default -> {
                 if (event.index() > told) {
-                    watch.told(event.index());
+                    WatchCursor.of(watch).moveTo(event.index());
                     hear(event);
                 }
             }
@@ -187,7 +188,7 @@ final class Watcher {
     }
 
     private void skip(long after, long to) {
-        watch.told(to);
+        WatchCursor.of(watch).moveTo(to);
         registry.counters().compacted.increment();
         listener.compacted(after, to);
     }

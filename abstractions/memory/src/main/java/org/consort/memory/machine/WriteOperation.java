@@ -3,9 +3,9 @@ package org.consort.memory.machine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.consort.memory.AtomicOperation;
 import org.consort.memory.MemoryError;
-import org.consort.memory.NumberType;
+import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.PrimitiveType;
 import org.jspecify.annotations.Nullable;
 
 /** What an entry writes. It is checked as a whole first, and then executed as a whole. One entry at a time, on the group's thread. */
@@ -15,6 +15,7 @@ final class WriteOperation {
     record Part(RegionBytes region, long offset, int position, int length) {}
 
     private static final AtomicOperation.Kind[] KINDS = AtomicOperation.Kind.values();
+    private static final PrimitiveType[] TYPES = PrimitiveType.values();
 
     private final RequestReader in;
     private final List<Part> parts = new ArrayList<>(2);
@@ -60,10 +61,10 @@ final class WriteOperation {
         int type = in.u8();
         long expected = in.i64();
         long operand = in.i64();
-        if (kind > KINDS.length || type >= NumberType.all().size()) {
+        if (kind > KINDS.length || type >= TYPES.length) {
             throw new MalformedException("operation " + kind + " of a number of type " + type);
         }
-        NumberType<?> number = NumberType.all().get(type);
+        PrimitiveType number = TYPES[type];
         check(region, offset, number.width());
         if (offset % number.width() != 0) {
             throw new DeclinedException(

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.memory.Memory;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
-import org.consort.memory.WrittenRange;
+import org.consort.spi.memory.WrittenRange;
 import org.consort.spi.model.Snapshot;
 import org.junit.jupiter.api.Test;
 

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.consort.memory.AtomicOperation;
-import org.consort.memory.NumberType;
-import org.consort.memory.WrittenRange;
+import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.PrimitiveType;
+import org.consort.spi.memory.WrittenRange;
 import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 
@@ -34,8 +34,8 @@ class HostileEntriesTest {
         refused(
                 "memory.refused",
                 RequestCodec.write(1, List.of(good, new WrittenRange(id + 1, 8, new byte[2])), none()));
-        refused("memory.refused", RequestCodec.write(1, List.of(good), atomic(4, NumberType.LONG)));
-        refused("memory.refused", RequestCodec.write(1, List.of(good), atomic(Long.MAX_VALUE - 7, NumberType.LONG)));
+        refused("memory.refused", RequestCodec.write(1, List.of(good), atomic(4, PrimitiveType.LONG)));
+        refused("memory.refused", RequestCodec.write(1, List.of(good), atomic(Long.MAX_VALUE - 7, PrimitiveType.LONG)));
         refused("memory.malformed", RequestCodec.write(1, List.of(good, new WrittenRange(id, 0, new byte[0])), none()));
         refused("memory.malformed", ByteBuffer.allocate(Limits.ENTRY_BYTES + 1).put(0, (byte) 1));
         refused("memory.malformed", ByteBuffer.allocate(0));
@@ -47,7 +47,7 @@ class HostileEntriesTest {
         ByteBuffer good = RequestCodec.write(
                 1,
                 List.of(new WrittenRange(id, 8, new byte[] {1, 2, 3}), new WrittenRange(id, 70_000, new byte[9])),
-                atomic(16, NumberType.INT));
+                atomic(16, PrimitiveType.INT));
         byte[] entry = Arrays.copyOf(good.array(), good.limit());
         byte[] before = bytes();
         for (int length = 0; length < entry.length; length++) {
@@ -73,7 +73,7 @@ class HostileEntriesTest {
         assertEquals(String.valueOf(before + 1), cluster.at(0).statistics().get(counter));
     }
 
-    private Optional<AtomicOperation> atomic(long offset, NumberType<?> type) {
+    private Optional<AtomicOperation> atomic(long offset, PrimitiveType type) {
         return Optional.of(new AtomicOperation(AtomicOperation.Kind.ADD, id, offset, type, 0, 5));
     }
 

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.consort.memory.AtomicOperation;
 import org.consort.memory.Memory;
 import org.consort.memory.MemoryEvent;
-import org.consort.memory.NumberType;
 import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
-import org.consort.memory.WrittenRange;
+import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.PrimitiveType;
+import org.consort.spi.memory.WrittenRange;
 import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
@@ -78,7 +78,7 @@ class MemoryContractTest extends AbstractionContract {
 
     private static AtomicOperation atomic(long id, SeededRandom random) {
         AtomicOperation.Kind kind = random.pick(List.of(AtomicOperation.Kind.values()));
-        NumberType<?> type = random.chance(0.5) ? NumberType.INT : NumberType.LONG;
+        PrimitiveType type = random.chance(0.5) ? PrimitiveType.INT : PrimitiveType.LONG;
         return new AtomicOperation(kind, id, 8L * random.below(2_000), type, 0, random.any());
     }
 

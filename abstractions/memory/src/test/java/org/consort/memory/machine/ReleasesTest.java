@@ -12,11 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
 import org.consort.Reply;
 import org.consort.ReplyException;
-import org.consort.memory.AbsentMemory;
+import org.consort.memory.Memory;
 import org.consort.memory.MemoryError;
 import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
+import org.consort.testkit.abstraction.UpdatableApi;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -181,11 +182,9 @@ class ReleasesTest {
 
     @Test
     void while_the_bundle_is_replaced_writes_wait_in_the_session_and_reads_say_so() {
-        Session held = Session.on(new AbsentMemory(
-                new Outcome.Rejected(Outcome.Reason.BUSY, "the model is being updated"),
-                cluster.at(0).regions(),
-                cluster.at(0).statistics(),
-                cluster.at(0).position()));
+        UpdatableApi<Memory> api = new UpdatableApi<>(Memory.class, cluster.at(0));
+        api.detach(cluster.nodes.get(0).model.detach());
+        Session held = Session.on(api.get());
         assertThrows(ReplyException.class, () -> held.region("r").getLong(0));
         assertInstanceOf(
                 Reply.Rejected.class,
@@ -197,21 +196,19 @@ class ReleasesTest {
 
     @Test
     void a_session_goes_over_to_the_next_version_of_the_bundle_with_what_it_has_written() {
-        TestProxy proxy = new TestProxy(cluster.at(0));
-        Session held = Session.on(proxy);
+        UpdatableApi<Memory> api = new UpdatableApi<>(Memory.class, cluster.at(0));
+        Session held = Session.on(api.get());
         Region region = held.region("r");
         cluster.settled(region.setRelease(NumberType.LONG, 8, 3L)).orThrow();
         region.setLong(0, 1);
         Cluster.Node old = cluster.nodes.get(0);
         old.machine.stop();
-        proxy.to((org.consort.memory.Memory) old.model
-                .absent(new Outcome.Rejected(Outcome.Reason.BUSY, "being updated"))
-                .orElseThrow());
+        api.detach(old.model.detach());
         cluster.nodes.remove(old);
         assertThrows(ReplyException.class, () -> region.getLong(8));
         assertInstanceOf(Reply.Rejected.class, held.release().join());
         Cluster.Node next = cluster.join();
-        proxy.to((org.consort.memory.Memory) next.model.api());
+        api.attach(next.model.api());
         assertEquals(3, region.getLong(8));
         assertEquals(1, region.getLong(0));
         assertTrue(cluster.settled(held.release()).isDone());

@@ -17,11 +17,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.consort.service.Invocation;
-import org.consort.service.ServiceInterface;
-import org.consort.service.ServiceMethod;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
+import org.consort.spi.service.Invocation;
+import org.consort.spi.service.ServiceInterface;
+import org.consort.spi.service.ServiceMethod;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes requests, calls the object, and encodes the results. Runs on the object's executor. */

@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.service.ServiceInfo;
-import org.consort.service.ServiceInterface;
 import org.consort.service.ServiceSpec;
 import org.consort.services.encoding.PlainEncoding;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
+import org.consort.spi.service.ServiceInterface;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,9 +11,9 @@ import org.consort.Outcome;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceInvocationException;
-import org.consort.service.ServiceMethod;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
+import org.consort.spi.service.ServiceMethod;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the results of calls. The first byte is the kind of the result. */

@@ -5,8 +5,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.consort.service.ServiceMethod;
 import org.consort.service.Services;
+import org.consort.spi.service.ServiceMethod;
 
 /** A call that an object is executing, and the calls that it may be waiting for. Thread-safe. */
 final class RunningCall {

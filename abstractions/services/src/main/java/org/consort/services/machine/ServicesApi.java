@@ -18,22 +18,23 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Outcome;
 import org.consort.Registration;
-import org.consort.service.Invocation;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceInfo;
-import org.consort.service.ServiceInterface;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
+import org.consort.spi.service.Invocation;
+import org.consort.spi.service.ServiceInterface;
+import org.consort.spi.service.ServiceInvoker;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The API object that users call. It turns calls into log entries, and results into values and exceptions. Any thread; it stays valid when the member
  * rejoins under a new incarnation.
  */
-final class ServicesApi implements Services {
+final class ServicesApi implements Services, ServiceInvoker {
 
     private final Group group;
     private final LocalRegistry registry;
@@ -108,7 +109,6 @@ final class ServicesApi implements Services {
 
     @Override
     public void check(Class<?> type, String name) {
-        checkName(name);
         new ServiceInterface(type).check(encodingOf(name).orElse(registry.plain()));
     }
 

@@ -1,10 +1,7 @@
 package org.consort.services.machine;
 
 import java.util.Map;
-import java.util.Optional;
 import org.consort.Group;
-import org.consort.Outcome;
-import org.consort.service.AbsentServices;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
@@ -32,7 +29,8 @@ final class ServicesModel implements Model {
     }
 
     @Override
-    public Optional<Object> absent(Outcome.Rejected refusal) {
-        return Optional.of(new AbsentServices(refusal, api.list(), api.statistics()));
+    public Map<String, Object> detach() {
+        // Proxies can still be created. The next version refuses the calls that it can't encode.
+        return Map.of("list", Map.copyOf(api.list()), "check", true, "statistics", Map.copyOf(api.statistics()));
     }
 }

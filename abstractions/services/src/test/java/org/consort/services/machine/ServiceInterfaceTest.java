@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import org.consort.service.ServiceInterface;
-import org.consort.service.ServiceMethod;
 import org.consort.services.encoding.PlainEncoding;
+import org.consort.spi.service.ServiceInterface;
+import org.consort.spi.service.ServiceMethod;
 import org.junit.jupiter.api.Test;
 
 /** Interfaces of services that extend others: with type variables, bridge methods, default methods, and methods that they inherit twice. */

@@ -3,11 +3,15 @@ package org.consort.host.models;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.consort.Outcome;
 import org.consort.Registration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * have registered is registered with the next version again, so that neither they nor this object keep a class of the old one.
  * Thread-safe.
  */
-final class ModelProxy implements InvocationHandler {
+public final class ModelProxy implements InvocationHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ModelProxy.class);
 
@@ -49,36 +53,50 @@ final class ModelProxy implements InvocationHandler {
     private final Object proxy;
     private final Set<ActiveRegistration> registrations = new LinkedHashSet<>();
     private Optional<Object> api;
-    private volatile Optional<Object> answers;
+
+    /** The API object of the version that serves, or a {@link DetachedApi} between two versions. */
+    private volatile Object target;
 
     private ModelProxy(String name, Class<?> type, Object api) {
         this.name = name;
         this.api = Optional.of(api);
-        this.answers = this.api;
-        this.proxy = Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this);
+        this.target = api;
+        this.proxy = Proxy.newProxyInstance(type.getClassLoader(), interfaces(type, api), this);
+    }
+
+    /** The API type, and the public interfaces that come from the same bundle and therefore also outlive an update. */
+    private static Class<?>[] interfaces(Class<?> type, Object api) {
+        Set<Class<?>> all = new LinkedHashSet<>(List.of(type));
+        for (Class<?> other : api.getClass().getInterfaces()) {
+            if (Modifier.isPublic(other.getModifiers())
+                    && Objects.equals(other.getClassLoader(), type.getClassLoader())) {
+                all.add(other);
+            }
+        }
+        return all.toArray(new Class<?>[0]);
     }
 
     /** A proxy for this type, if it is an interface. */
-    static Optional<ModelProxy> of(String name, Class<?> type, Object api) {
+    public static Optional<ModelProxy> of(String name, Class<?> type, Object api) {
         return type.isInterface() ? Optional.of(new ModelProxy(name, type, api)) : Optional.empty();
     }
 
     /** What users hold. */
-    Object proxy() {
+    public Object proxy() {
         return proxy;
     }
 
-    /** Removes the old version. Until the next one comes, {@code meanwhile} answers calls, if it is there. */
-    void leave(Optional<Object> meanwhile) {
+    /** Removes the old version. Until the next one serves, methods return these results, by name, or are rejected. */
+    public void leave(Outcome.Rejected rejection, Map<String, Object> results) {
         synchronized (registrations) {
             api = Optional.empty();
-            answers = meanwhile;
+            target = new DetachedApi(rejection, results);
             registrations.forEach(each -> each.present = Optional.empty());
         }
     }
 
     /** Adds the next version, and repeats with it what users have registered. It does not answer calls yet. */
-    void enter(Object next) {
+    public void enter(Object next) {
         synchronized (registrations) {
             api = Optional.of(next);
             for (ActiveRegistration each : List.copyOf(registrations)) {
@@ -96,9 +114,9 @@ final class ModelProxy implements InvocationHandler {
     }
 
     /** The next version answers calls from now on. */
-    void serve() {
+    public void serve() {
         synchronized (registrations) {
-            answers = api.isPresent() ? api : answers;
+            target = api.orElse(target);
         }
     }
 
@@ -110,23 +128,18 @@ final class ModelProxy implements InvocationHandler {
         if (Registration.class.isAssignableFrom(method.getReturnType())) {
             return register(method, arguments);
         }
-        if (method.isDefault() && isInherited(method)) {
+        Object current = target;
+        if (method.isDefault() && isInherited(current, method)) {
             // A default method calls others. What it keeps has to refer to the object that users hold, not to this
             // version.
             return InvocationHandler.invokeDefault(self, method, arguments);
         }
-        return call(
-                answers.orElseThrow(
-                        () -> new IllegalStateException("model " + name + " is being replaced; try again in a moment")),
-                method,
-                arguments);
+        return current instanceof DetachedApi detached ? detached.call(method) : call(current, method, arguments);
     }
 
-    private boolean isInherited(Method method) throws NoSuchMethodException {
-        Optional<Object> present = answers;
-        return present.isEmpty()
-                || present.get()
-                        .getClass()
+    private static boolean isInherited(Object target, Method method) throws NoSuchMethodException {
+        return target instanceof DetachedApi
+                || target.getClass()
                         .getMethod(method.getName(), method.getParameterTypes())
                         .isDefault();
     }

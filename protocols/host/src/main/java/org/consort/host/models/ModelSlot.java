@@ -1,5 +1,6 @@
 package org.consort.host.models;
 
+import java.util.Map;
 import java.util.Optional;
 import org.consort.Group;
 import org.consort.Outcome;
@@ -85,8 +86,9 @@ public final class ModelSlot {
 
     /** Removes the installed version: nothing here refers to it any more. */
     public synchronized void leave(Outcome.Rejected refusal) {
-        Optional<Object> meanwhile = model.flatMap(m -> m.absent(refusal));
-        proxy.ifPresent(p -> p.leave(meanwhile));
+        // Without a model, the proxy keeps the results of the version that was removed before.
+        Optional<Map<String, Object>> results = model.map(Model::detach);
+        proxy.ifPresent(p -> results.ifPresent(r -> p.leave(refusal, r)));
         factory = Optional.empty();
         model = Optional.empty();
     }

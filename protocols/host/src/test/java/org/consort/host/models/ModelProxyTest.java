@@ -2,9 +2,14 @@ package org.consort.host.models;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.util.Optional;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consort.Outcome;
+import org.consort.Reply;
+import org.consort.ReplyException;
 import org.junit.jupiter.api.Test;
 
 /** The object that users hold of a model's API, while versions of the model come and go. */
@@ -23,6 +28,15 @@ class ModelProxyTest {
         }
     }
 
+    /** An API with each kind of call that is rejected between two versions. */
+    public interface Calls {
+        CompletableFuture<Reply<Long>> request();
+
+        int size();
+    }
+
+    private static final Outcome.Rejected BUSY = new Outcome.Rejected(Outcome.Reason.BUSY, "being updated");
+
     private static Api of(String version) {
         return () -> version;
     }
@@ -34,7 +48,7 @@ class ModelProxyTest {
         Supplier<String> kept = held.later();
         assertEquals("one", kept.get());
 
-        proxy.leave(Optional.of(of("none")));
+        proxy.leave(BUSY, Map.of("version", "none"));
         assertEquals("none", kept.get());
         proxy.enter(of("two"));
         proxy.serve();
@@ -42,6 +56,16 @@ class ModelProxyTest {
         assertEquals("two", kept.get());
         assertEquals("version two", held.named());
         assertSame(held, proxy.proxy());
+    }
+
+    @Test
+    void calls_without_a_last_result_are_rejected_between_two_versions() {
+        ModelProxy proxy = ModelProxy.of("test", Calls.class, new Object()).orElseThrow();
+        proxy.leave(BUSY, Map.of());
+        Calls held = (Calls) proxy.proxy();
+
+        assertEquals(new Reply.Rejected<Long>(BUSY), held.request().join());
+        assertThrows(ReplyException.class, held::size);
     }
 
     @Test

@@ -1,16 +1,16 @@
-package org.consort.memory;
+package org.consort.spi.memory;
 
 /**
  * The bytes of a region at one member. One thread changes them, and any thread can read them without a lock. A read is valid
  * if nothing has changed in the meantime:
  *
  * <pre>{@code
- * long stamp = area.stamp();
- * long word = area.word(0);
- * if (area.isStill(stamp)) { … }
+ * long stamp = view.stamp();
+ * long word = view.word(0);
+ * if (view.isStill(stamp)) { … }
  * }</pre>
  *
- * <p>For {@link Session}s; users have {@link Region}.
+ * <p>Applications use {@link org.consort.memory.Region} instead.
  */
 public interface RegionView {
 

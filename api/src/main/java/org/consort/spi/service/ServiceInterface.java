@@ -1,4 +1,4 @@
-package org.consort.service;
+package org.consort.spi.service;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

@@ -1,4 +1,4 @@
-package org.consort.memory;
+package org.consort.spi.memory;
 
 /**
  * Bytes that a session has written.

@@ -1,4 +1,4 @@
-package org.consort.memory;
+package org.consort.spi.memory;
 
 /**
  * An operation that reads and writes a number in one step of the log.
@@ -10,7 +10,7 @@ package org.consort.memory;
  * @param expected the expected value, for {@link Kind#EXCHANGE_IF}; else 0
  * @param operand what is set, added, or combined
  */
-public record AtomicOperation(Kind kind, long region, long offset, NumberType<?> type, long expected, long operand) {
+public record AtomicOperation(Kind kind, long region, long offset, PrimitiveType type, long expected, long operand) {
 
     /** What it does with the current number. */
     public enum Kind {

@@ -1,4 +1,4 @@
-package org.consort.service;
+package org.consort.spi.service;
 
 import java.util.Arrays;
 import java.util.List;

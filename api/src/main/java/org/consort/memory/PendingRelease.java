@@ -1,0 +1,43 @@
+package org.consort.memory;
+
+import java.util.List;
+import java.util.Optional;
+import org.consort.spi.memory.AtomicOperation;
+import org.consort.spi.memory.ReleasedWrites;
+import org.consort.spi.memory.WrittenRange;
+
+/** A write set that a session has published, with its outcome as far as this member knows it. */
+final class PendingRelease implements ReleasedWrites {
+
+    private final WriteSet writes;
+    private final Optional<AtomicOperation> atomic;
+    private volatile Fate fate = Fate.OPEN;
+
+    PendingRelease(WriteSet writes, Optional<AtomicOperation> atomic) {
+        this.writes = writes;
+        this.atomic = atomic;
+    }
+
+    @Override
+    public List<WrittenRange> runs() {
+        return writes.runs();
+    }
+
+    @Override
+    public Optional<AtomicOperation> atomic() {
+        return atomic;
+    }
+
+    @Override
+    public void settle(Fate outcome) {
+        fate = outcome;
+    }
+
+    Fate fate() {
+        return fate;
+    }
+
+    WriteSet writes() {
+        return writes;
+    }
+}

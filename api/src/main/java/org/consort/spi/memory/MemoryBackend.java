@@ -1,0 +1,26 @@
+package org.consort.spi.memory;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Reply;
+import org.consort.ReplyException;
+
+/** The operations that a session needs. Every {@link org.consort.memory.Memory} also implements this interface. Thread-safe. */
+public interface MemoryBackend {
+
+    /**
+     * Returns this member's replica of a region, or empty if the region does not exist here.
+     *
+     * @throws ReplyException while the model's bundle is being updated, or while this node receives the group's state and
+     *     has freed its old state to make room
+     */
+    Optional<RegionView> regionView(String region);
+
+    /**
+     * Submits the writes of a session, and the atomic operation after them if there is one, as one log entry. If the entry is
+     * submitted, the writes are {@linkplain ReleasedWrites#settle settled} once, before the future completes.
+     *
+     * @return the bits of the number before the atomic operation, or 0 if there is no such operation
+     */
+    CompletableFuture<Reply<Long>> publish(ReleasedWrites writes);
+}

@@ -1,0 +1,29 @@
+package org.consort.spi.memory;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The content of one log entry of a session: its writes, and optionally an atomic operation after them. */
+public interface ReleasedWrites {
+
+    /** The outcome of the entry. */
+    enum Fate {
+        /** The outcome is not known yet. */
+        OPEN,
+        /** This member's replica contains the entry. */
+        APPLIED,
+        /** The entry has had no effect and never will. The session keeps its writes. */
+        RETURNED,
+        /** The entry may be in the log, or may still get there. The session does not publish it again. */
+        UNKNOWN
+    }
+
+    /** Returns the writes, sorted by region and offset. */
+    List<WrittenRange> runs();
+
+    /** Returns the atomic operation that follows the writes. */
+    Optional<AtomicOperation> atomic();
+
+    /** Sets the outcome. For an applied entry, call this on the group's thread before the next entry is applied. */
+    void settle(Fate outcome);
+}

@@ -1,0 +1,14 @@
+/**
+ * The interface between a {@link org.consort.memory.Session} and the model that implements {@link org.consort.memory.Memory}.
+ * Applications do not use this package.
+ *
+ * <p>Start with {@link org.consort.spi.memory.MemoryBackend}.
+ */
+@Export
+@Version("0.1.0")
+@NullMarked
+package org.consort.spi.memory;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,0 +1,33 @@
+package org.consort.spi.service;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The operations that the proxy of a service needs. Every {@link org.consort.service.Services} also implements this interface. Thread-safe. */
+public interface ServiceInvoker {
+
+    /**
+     * Checks that the parameters and results of an interface can be encoded for the named service.
+     *
+     * @throws IllegalArgumentException if they can't
+     */
+    void check(Class<?> type, String name);
+
+    /**
+     * Calls a service without blocking.
+     *
+     * @return a future that completes on the callback thread, with the result or with one of the exceptions that
+     *     {@link org.consort.service.Services} lists
+     */
+    CompletableFuture<@Nullable Object> invoke(Invocation invocation);
+
+    /**
+     * Calls a service and waits for the result. Do not call this on the group's thread.
+     *
+     * @throws Throwable the exception with which {@link #invoke} would complete. After the timeout, the exception reports that the call
+     *     may have been executed
+     */
+    @Nullable
+    Object await(Invocation invocation, Duration timeout) throws Throwable;
+}

@@ -1,0 +1,14 @@
+/**
+ * The interface between the proxy of a service and the model that implements {@link org.consort.service.Services}. Applications do
+ * not use this package.
+ *
+ * <p>Start with {@link org.consort.spi.service.ServiceInvoker}.
+ */
+@Export
+@Version("0.1.0")
+@NullMarked
+package org.consort.spi.service;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
