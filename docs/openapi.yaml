@@ -2,10 +2,9 @@ openapi: 3.1.0
 info:
   title: Consort
   version: "1"
-  summary: Groups of processes that behave as one, by HTTP and JSON
+  summary: HTTP API for Consort groups
   description: >
-    What a node offers of the groups that it is in. docs/http.md is the manual, with an example of each call. Whatever is not answered as described is answered with a
-    problem (RFC 9457).
+    Access to the groups of a Consort node. docs/http.md is the manual, with an example of each call. Errors are problem details (RFC 9457).
   license:
     name: Apache-2.0
     identifier: Apache-2.0
@@ -18,10 +17,10 @@ paths:
   /v1/groups:
     get:
       operationId: listGroups
-      summary: The groups of this node
+      summary: List this node's groups
       responses:
         "200":
-          description: All, by name
+          description: The groups, sorted by name
           content:
             application/json:
               schema:
@@ -38,10 +37,10 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: getGroup
-      summary: One group
+      summary: Get a group
       responses:
         "200":
-          description: As it is at this node now
+          description: The group as this node sees it
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Group" }
@@ -51,10 +50,10 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: getView
-      summary: The agreed membership
+      summary: Get the current view
       responses:
         "200":
-          description: The view last installed at this node
+          description: The latest view installed on this node
           content:
             application/json:
               schema: { $ref: "#/components/schemas/View" }
@@ -64,10 +63,10 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: listMembers
-      summary: The members of the view, with their addresses and properties
+      summary: List the members, with their addresses and properties
       responses:
         "200":
-          description: The oldest first
+          description: The members, oldest first
           content:
             application/json:
               schema:
@@ -84,17 +83,17 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: getStack
-      summary: What the group runs on
+      summary: Get the stack
       responses:
         "200":
-          description: Protocol, transport and security of the epoch that this node is in
+          description: The protocol, transport and security level of this node's current epoch
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Stack" }
         default: { $ref: "#/components/responses/Problem" }
     put:
       operationId: changeStack
-      summary: Have the group go on with another stack, while it runs
+      summary: Change the stack of a running group
       requestBody:
         required: true
         content:
@@ -102,7 +101,7 @@ paths:
             schema: { $ref: "#/components/schemas/StackProposal" }
       responses:
         "200":
-          description: All members run on it
+          description: The group has changed to the new stack
           content:
             application/json:
               schema:
@@ -111,21 +110,22 @@ paths:
                 additionalProperties: false
                 properties:
                   outcome: { const: changed }
-                  epoch: { type: integer, description: "The epoch that it began" }
-                  lastIndex: { type: integer, description: "The last entry of the log before it" }
+                  epoch: { type: integer, description: "The new epoch" }
+                  lastIndex: { type: integer, description: "The index of the last entry of the previous epoch" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/messages:
     parameters:
       - $ref: "#/components/parameters/group"
     post:
       operationId: submitMessage
-      summary: Submit a message to all who listen
-      description: The body is the message, whatever its content type.
+      summary: Submit a message
+      description: The request body is the message, regardless of its content type.
       parameters:
         - name: id
           in: query
           description: >
-            A name for this submission, chosen by the client. However often it is submitted by this name, and at whichever members, it is delivered once, and all are answered with its receipt. The group remembers the last 131,072 at least.
+            An id that the client chooses to make retries safe. The message is delivered once, and every retry on any member returns the same receipt.
+            The group remembers at least the last 131,072 ids.
           schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" }
       requestBody:
         required: true
@@ -133,7 +133,7 @@ paths:
           "*/*": {}
       responses:
         "200":
-          description: It is in the log, at every member
+          description: The message is in the log
           content:
             application/json:
               schema:
@@ -149,20 +149,20 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: streamEvents
-      summary: What happens in the group, as it happens
+      summary: Stream the group's events
       description: >
-        A line of JSON for each event; or Server-Sent Events, whose data is the same, for a client that accepts text/event-stream. The id of such an event is its receipt and its line,
-        as `after` takes it. Where events are missing, the stream has the event `compacted`.
+        One JSON object per line, or Server-Sent Events with the same data if the client accepts text/event-stream.
+        The id of a Server-Sent Event is a valid value for `after`. A `compacted` event replaces missing events.
       parameters:
         - name: after
           in: query
           description: >
-            The receipt of the last event that was seen, as EPOCH:INDEX: the stream goes on behind it. A browser sends it by itself, as Last-Event-ID.
-            With the line of the last view, as EPOCH:INDEX:LINE, the node can always tell if the group was founded again.
+            Resume after the event with this receipt, as EPOCH:INDEX. Browsers send it automatically as Last-Event-ID.
+            Add the line of the last view, as EPOCH:INDEX:LINE, so that the node can always detect that the group was founded again.
           schema: { type: string, pattern: "^[0-9]+:[0-9]+(:[0-9a-f]{1,16})?$" }
       responses:
         "200":
-          description: Events without end
+          description: An endless stream of events
           content:
             application/x-ndjson:
               schema: { $ref: "#/components/schemas/Event" }
@@ -174,10 +174,10 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: listRegions
-      summary: The regions of the shared memory
+      summary: List the shared memory regions
       responses:
         "200":
-          description: By name, as they are at this node
+          description: The regions on this node, sorted by name
           content:
             application/json:
               schema:
@@ -203,7 +203,7 @@ paths:
       - $ref: "#/components/parameters/region"
     put:
       operationId: createRegion
-      summary: Make a region of zeros; one of this size that is there already is as good
+      summary: Create a zero-filled region, unless it already exists with this size
       requestBody:
         required: true
         content:
@@ -219,15 +219,15 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
     get:
       operationId: readMemory
-      summary: Read a number, or bytes
+      summary: Read a number or bytes
       parameters:
         - { name: offset, in: query, required: true, schema: { type: integer, minimum: 0 } }
-        - { name: type, in: query, description: Of a number, schema: { $ref: "#/components/schemas/NumberType" } }
-        - { name: length, in: query, description: "Of bytes: they are read instead of a number", schema: { type: integer, minimum: 0 } }
+        - { name: type, in: query, description: "The type of the number", schema: { $ref: "#/components/schemas/NumberType" } }
+        - { name: length, in: query, description: "Read this many bytes instead of a number", schema: { type: integer, minimum: 0 } }
         - $ref: "#/components/parameters/read"
       responses:
         "200":
-          description: A value, or the bytes as text or base64
+          description: The number, or the bytes as text or base64
           content:
             application/json:
               schema:
@@ -235,7 +235,7 @@ paths:
                 required: [receipt]
                 additionalProperties: false
                 properties:
-                  receipt: { $ref: "#/components/schemas/Receipt", description: The place up to which the read saw the log }
+                  receipt: { $ref: "#/components/schemas/Receipt", description: "The log position that the read reflects" }
                   value: { $ref: "#/components/schemas/Number" }
                   text: { type: string }
                   base64: { type: string }
@@ -246,7 +246,7 @@ paths:
       - $ref: "#/components/parameters/region"
     post:
       operationId: writeMemory
-      summary: Write a number, or bytes
+      summary: Write a number or bytes
       requestBody:
         required: true
         content:
@@ -259,8 +259,8 @@ paths:
                 offset: { type: integer, minimum: 0 }
                 type: { $ref: "#/components/schemas/NumberType" }
                 value: { $ref: "#/components/schemas/Number" }
-                text: { type: string, description: "Instead of a value: its bytes in UTF-8" }
-                base64: { type: string, description: Instead of a value }
+                text: { type: string, description: "Text to write as UTF-8, instead of a value" }
+                base64: { type: string, description: "Bytes to write, instead of a value" }
       responses:
         "200": { $ref: "#/components/responses/Acked" }
         default: { $ref: "#/components/responses/Problem" }
@@ -270,7 +270,7 @@ paths:
       - $ref: "#/components/parameters/region"
     post:
       operationId: compareAndSet
-      summary: Write a number if the expected one is there
+      summary: Write a number if the current value equals the expected one
       requestBody:
         required: true
         content:
@@ -286,7 +286,7 @@ paths:
                 value: { $ref: "#/components/schemas/Number" }
       responses:
         "200":
-          description: Whether it was written, and what was there
+          description: Whether the number was written, and the previous value
           content:
             application/json:
               schema:
@@ -320,7 +320,7 @@ paths:
                 value: { $ref: "#/components/schemas/Number" }
       responses:
         "200":
-          description: What was there before
+          description: The previous value
           content:
             application/json:
               schema:
@@ -337,10 +337,10 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: listTables
-      summary: The tables of the database
+      summary: List the tables
       responses:
         "200":
-          description: By name, as they are at this node
+          description: The tables on this node, sorted by name
           content:
             application/json:
               schema:
@@ -367,7 +367,7 @@ paths:
       - $ref: "#/components/parameters/table"
     put:
       operationId: createTable
-      summary: Make a table
+      summary: Create a table
       requestBody:
         content:
           application/json:
@@ -375,7 +375,7 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                quotaBytes: { type: integer, minimum: 1, description: "1 GiB, if it is not there" }
+                quotaBytes: { type: integer, minimum: 1, description: "Defaults to 1 GiB" }
       responses:
         "200": { $ref: "#/components/responses/Written" }
         default: { $ref: "#/components/responses/Problem" }
@@ -385,16 +385,16 @@ paths:
       - $ref: "#/components/parameters/table"
     get:
       operationId: scanRows
-      summary: Rows in the order of their keys
+      summary: List rows in key order
       parameters:
-        - { name: prefix, in: query, description: With which keys begin, schema: { type: string } }
-        - { name: from, in: query, description: The first key, schema: { type: string } }
-        - { name: to, in: query, description: The first key behind, schema: { type: string } }
-        - { name: limit, in: query, description: "How many at most; 100, if it is not there", schema: { type: integer, minimum: 1, maximum: 1000 } }
+        - { name: prefix, in: query, description: "Return only keys with this prefix", schema: { type: string } }
+        - { name: from, in: query, description: "The start key (inclusive)", schema: { type: string } }
+        - { name: to, in: query, description: "The end key (exclusive)", schema: { type: string } }
+        - { name: limit, in: query, description: "The maximum number of rows. Defaults to 100", schema: { type: integer, minimum: 1, maximum: 1000 } }
         - $ref: "#/components/parameters/read"
       responses:
         "200":
-          description: All as they were at one revision
+          description: The rows, all read at the same revision
           content:
             application/json:
               schema:
@@ -406,7 +406,7 @@ paths:
                   rows:
                     type: array
                     items: { $ref: "#/components/schemas/Row" }
-                  complete: { type: boolean, description: "False if there may be more: go on from the last key, with a byte %00 behind it" }
+                  complete: { type: boolean, description: "False if there may be more rows. To continue, set `from` to the last key followed by %00" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/tables/{table}/row:
     parameters:
@@ -415,7 +415,7 @@ paths:
       - $ref: "#/components/parameters/key"
     get:
       operationId: getRow
-      summary: One row
+      summary: Get a row
       parameters:
         - $ref: "#/components/parameters/read"
       responses:
@@ -428,11 +428,11 @@ paths:
     put:
       operationId: putRow
       summary: Write a row
-      description: The body is the value, whatever its content type.
+      description: The request body is the value, regardless of its content type.
       parameters:
         - name: revision
           in: query
-          description: "Write it only if the row has this revision; 0: only if it is not there"
+          description: Write only if the row has this revision. With 0, write only if the row does not exist
           schema: { type: integer, minimum: 0 }
       requestBody:
         required: true
@@ -443,7 +443,7 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
     delete:
       operationId: deleteRow
-      summary: "Delete a row, if it is there"
+      summary: Delete a row if it exists
       responses:
         "200": { $ref: "#/components/responses/Written" }
         default: { $ref: "#/components/responses/Problem" }
@@ -452,7 +452,7 @@ paths:
       - $ref: "#/components/parameters/group"
     post:
       operationId: transact
-      summary: "Do several steps as one, or none of them"
+      summary: Perform several steps atomically
       requestBody:
         required: true
         content:
@@ -466,12 +466,12 @@ paths:
                   type: array
                   minItems: 1
                   items: { $ref: "#/components/schemas/Step" }
-                lock: { type: integer, description: A lock under which it writes }
-                token: { $ref: "#/components/schemas/Token", description: The lock's }
-                unlock: { type: boolean, description: Whether the lock is released with it }
+                lock: { type: integer, description: "The lock to write under" }
+                token: { $ref: "#/components/schemas/Token", description: "The lock's fencing token" }
+                unlock: { type: boolean, description: "Whether to release the lock with this transaction" }
       responses:
         "200":
-          description: Done
+          description: The transaction was committed
           content:
             application/json:
               schema:
@@ -484,7 +484,7 @@ paths:
                   revision: { type: integer }
                   rows:
                     type: array
-                    description: "One for each step get and add, in their order; an empty object for a row that is not there"
+                    description: One row for each get or add step, in order. A missing row is an empty object
                     items:
                       anyOf:
                         - $ref: "#/components/schemas/Row"
@@ -495,10 +495,10 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: listLocks
-      summary: Who holds locks, and who waits for them
+      summary: List held and requested locks
       responses:
         "200":
-          description: The oldest request first
+          description: The locks, oldest request first
           content:
             application/json:
               schema:
@@ -522,7 +522,7 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
     post:
       operationId: lock
-      summary: "Acquire locks, all of them at once"
+      summary: Acquire a lock on one or more scopes atomically
       requestBody:
         required: true
         content:
@@ -538,19 +538,19 @@ paths:
                   items:
                     type: object
                     required: [table]
-                    description: "A key, the keys with a prefix, or the whole table"
+                    description: A key, a key prefix, or the whole table
                     additionalProperties: false
                     properties:
                       table: { type: string }
                       key: { type: string }
                       keyBase64: { type: string }
                       prefix: { type: string }
-                      shared: { type: boolean, description: Whether others may lock it too }
-                leaseMillis: { type: integer, minimum: 1, description: "How long it is held unless renewed; 30 s, if it is not there" }
-                waitMillis: { type: integer, minimum: 0, description: "How long to wait for it; as long as a request may take, if it is not there" }
+                      shared: { type: boolean, description: "Whether the lock is shared instead of exclusive" }
+                leaseMillis: { type: integer, minimum: 1, description: "How long the lock is held unless it is renewed. Defaults to 30 s" }
+                waitMillis: { type: integer, minimum: 0, description: "How long to wait for the lock. Defaults to the request timeout" }
       responses:
         "200":
-          description: They are held
+          description: The lock was granted
           content:
             application/json:
               schema:
@@ -560,17 +560,17 @@ paths:
                 properties:
                   outcome: { const: acked }
                   receipt: { $ref: "#/components/schemas/Receipt" }
-                  lock: { type: integer, description: Names it }
+                  lock: { type: integer, description: "The lock's number" }
                   token: { $ref: "#/components/schemas/Token" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/locks/{lock}:
     parameters:
       - $ref: "#/components/parameters/group"
       - { name: lock, in: path, required: true, schema: { type: integer } }
-      - { name: token, in: query, required: true, description: The lock's, schema: { $ref: "#/components/schemas/Token" } }
+      - { name: token, in: query, required: true, description: "The lock's fencing token", schema: { $ref: "#/components/schemas/Token" } }
     put:
       operationId: renewLock
-      summary: Hold a lock for another while
+      summary: Renew a lock's lease
       requestBody:
         content:
           application/json:
@@ -593,12 +593,12 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: listChanges
-      summary: The history of changes
+      summary: Get the change history
       parameters:
-        - { name: last, in: query, description: "How many records at most; 100, if it is not there", schema: { type: integer, minimum: 0 } }
+        - { name: last, in: query, description: "The maximum number of records. Defaults to 100", schema: { type: integer, minimum: 0 } }
       responses:
         "200":
-          description: "Its head, and the youngest records, oldest first"
+          description: The head of the history and the latest records, oldest first
           content:
             application/json:
               schema:
@@ -625,7 +625,7 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
     post:
       operationId: submitChange
-      summary: "Have members execute a change, which all then commit or roll back"
+      summary: Submit a change for members to execute, and then commit or roll back
       requestBody:
         required: true
         content:
@@ -635,17 +635,17 @@ paths:
               required: [type]
               additionalProperties: false
               properties:
-                type: { type: string, description: A type that has a handler at this node }
-                text: { type: string, description: "Its argument, in UTF-8" }
-                base64: { type: string, description: "Or so" }
-                members: { type: array, items: { type: string }, description: "Who executes it; all, if neither this nor where is there" }
-                where: { type: string, description: "A condition on their properties: role=worker and not zone=eu" }
+                type: { type: string, description: "The change type, which must have a handler on this node" }
+                text: { type: string, description: "The argument, as UTF-8 text" }
+                base64: { type: string, description: "The argument as bytes, instead of text" }
+                members: { type: array, items: { type: string }, description: "The members that execute the change. Defaults to all members, unless `where` is set" }
+                where: { type: string, description: "Selects members by their properties, for example role=worker and not zone=eu" }
                 rule: { type: string, description: "all, majority, any, a number, or the name of a registered rule" }
                 limitMillis: { type: integer, minimum: 1 }
                 ejectDissenters: { type: boolean }
       responses:
         "200":
-          description: Decided
+          description: The change was decided
           content:
             application/json:
               schema:
@@ -675,10 +675,10 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: listAgreements
-      summary: "What members agree on outside the log, as this node sees it"
+      summary: List the agreements
       responses:
         "200":
-          description: "All, by name"
+          description: The agreements as this node sees them, sorted by name
           content:
             application/json:
               schema:
@@ -696,17 +696,17 @@ paths:
       - $ref: "#/components/parameters/agreement"
     get:
       operationId: getAgreement
-      summary: "How an agreement stands, as this node sees it now"
+      summary: Get an agreement
       responses:
         "200":
-          description: "What members hold, how far apart they are, and whether they have settled"
+          description: The current value, its spread, and whether the members have settled, as this node sees them
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Agreement" }
         default: { $ref: "#/components/responses/Problem" }
     put:
       operationId: openAgreement
-      summary: Open an agreement; one of the same kind that is there is as good
+      summary: Open an agreement, unless it already exists with this kind
       requestBody:
         required: true
         content:
@@ -717,14 +717,14 @@ paths:
               additionalProperties: false
               properties:
                 kind: { $ref: "#/components/schemas/AgreementKind" }
-                epsilon: { type: number, exclusiveMinimum: 0, default: 0.001, description: "Of numbers: how far apart members may be in the end" }
-                contraction: { type: string, description: "Of kind own: the name of a function that bundles at the nodes have registered" }
+                epsilon: { type: number, exclusiveMinimum: 0, default: 0.001, description: "For numeric kinds, the maximum difference between settled members" }
+                contraction: { type: string, description: "For the kind own, the name of a function that is registered on the nodes" }
       responses:
         "200": { $ref: "#/components/responses/Acked" }
         default: { $ref: "#/components/responses/Problem" }
     delete:
       operationId: dropAgreement
-      summary: Drop an agreement with all that was proposed and frozen
+      summary: Delete an agreement, with its proposals and its frozen value
       responses:
         "200": { $ref: "#/components/responses/Acked" }
         default: { $ref: "#/components/responses/Problem" }
@@ -734,7 +734,7 @@ paths:
       - $ref: "#/components/parameters/agreement"
     post:
       operationId: propose
-      summary: "Propose a value in the name of this node: its last one counts, of a join all of them"
+      summary: Propose a value for this node. It replaces the node's previous proposal, except in a join
       requestBody:
         required: true
         content:
@@ -747,7 +747,7 @@ paths:
                 value: { $ref: "#/components/schemas/AgreementValue" }
       responses:
         "200":
-          description: "The agreement as this node sees it now; others hear of the proposal soon"
+          description: The agreement as this node sees it. Other members receive the proposal shortly afterwards
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Agreement" }
@@ -758,7 +758,7 @@ paths:
       - $ref: "#/components/parameters/agreement"
     post:
       operationId: freeze
-      summary: "Commit the group to the value, as soon as members have settled"
+      summary: Commit the value as soon as the members have settled
       requestBody:
         content:
           application/json:
@@ -766,10 +766,10 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                waitMillis: { type: integer, minimum: 0, description: "How long to wait for them; three quarters of what a request may take, if it is not there" }
+                waitMillis: { type: integer, minimum: 0, description: "How long to wait for the members to settle. Defaults to three quarters of the request timeout" }
       responses:
         "200":
-          description: "It is in the log, with all that this node proposed before"
+          description: The value is in the log, and includes this node's earlier proposals
           content:
             application/json:
               schema:
@@ -786,13 +786,13 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: listJobs
-      summary: "Jobs in the order of their submission, with all that anybody was told before"
+      summary: List jobs in submission order (a linearizable read)
       parameters:
-        - { name: finished, in: query, description: "Those that have finished, instead of those that have not", schema: { type: boolean, default: false } }
-        - { name: limit, in: query, description: "How many at most; 100, if it is not there: the last that finished, or the first that have not", schema: { type: integer, minimum: 1, maximum: 1000 } }
+        - { name: finished, in: query, description: "List finished jobs instead of queued and running ones", schema: { type: boolean, default: false } }
+        - { name: limit, in: query, description: "The maximum number of jobs, which are the latest finished or the earliest unfinished ones. Defaults to 100", schema: { type: integer, minimum: 1, maximum: 1000 } }
       responses:
         "200":
-          description: They
+          description: The jobs
           content:
             application/json:
               schema:
@@ -800,14 +800,14 @@ paths:
                 required: [count, jobs]
                 additionalProperties: false
                 properties:
-                  count: { type: integer, description: How many there are in all }
+                  count: { type: integer, description: "The total number, regardless of the limit" }
                   jobs:
                     type: array
                     items: { $ref: "#/components/schemas/Job" }
         default: { $ref: "#/components/responses/Problem" }
     post:
       operationId: submitJob
-      summary: "Have a member run a command. Asked again with the same id and content, it is the same job"
+      summary: Submit a job. A request with the same id and content refers to the same job
       requestBody:
         required: true
         content:
@@ -819,22 +819,22 @@ paths:
                 - required: [command]
                 - required: [shell]
               properties:
-                id: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$", description: "Chosen by the client; drawn, if it is not there" }
-                command: { type: array, minItems: 1, items: { type: string }, description: "The program and its arguments; no shell looks at them" }
-                shell: { type: string, description: "Instead of a command: a line for /bin/sh" }
-                directory: { type: string, description: "Where it runs; the home of the container, if it is not there" }
-                environment: { $ref: "#/components/schemas/Texts", description: "Beside what the container has" }
-                timeMillis: { type: integer, minimum: 1, description: "Ended, and FAILED, when it takes longer" }
-                cpuSeconds: { type: integer, minimum: 1, description: "Processor time of each of its processes" }
-                memoryBytes: { type: integer, minimum: 0, description: "Address space of each of its processes; 0 for any" }
-                outputBytes: { type: integer, minimum: 0, maximum: 524288, default: 65536, description: "How much of its output is kept: the end" }
-                member: { type: string, description: "The only one where it may run" }
-                having: { $ref: "#/components/schemas/Texts", description: "What members where it may run say of themselves" }
-                after: { type: array, maxItems: 100, items: { type: string }, description: Jobs that have to succeed before }
-                attempts: { type: integer, minimum: 1, maximum: 100, default: 1, description: "How often it may be begun in all if members go while they run it" }
+                id: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$", description: "The job's id. Defaults to a random id" }
+                command: { type: array, minItems: 1, items: { type: string }, description: "The program and its arguments, which run without a shell" }
+                shell: { type: string, description: "A line for /bin/sh, instead of a command" }
+                directory: { type: string, description: "The working directory. Defaults to the container's home" }
+                environment: { $ref: "#/components/schemas/Texts", description: "Environment variables, in addition to those of the container" }
+                timeMillis: { type: integer, minimum: 1, description: "The time limit. A job that exceeds it is terminated and is FAILED" }
+                cpuSeconds: { type: integer, minimum: 1, description: "The CPU time limit for each process" }
+                memoryBytes: { type: integer, minimum: 0, description: "The address space limit for each process, or 0 for no limit" }
+                outputBytes: { type: integer, minimum: 0, maximum: 524288, default: 65536, description: "How much of the latest output to keep" }
+                member: { type: string, description: "Run only on this member" }
+                having: { $ref: "#/components/schemas/Texts", description: "Run only on members with these properties" }
+                after: { type: array, maxItems: 100, items: { type: string }, description: "Jobs that must succeed first" }
+                attempts: { type: integer, minimum: 1, maximum: 100, default: 1, description: "The maximum number of starts. A job is restarted only if its member is lost" }
       responses:
         "200":
-          description: "The group has it: it outlives any member"
+          description: The job is stored in the group and survives the loss of any member
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Job" }
@@ -845,12 +845,12 @@ paths:
       - $ref: "#/components/parameters/job"
     get:
       operationId: getJob
-      summary: "A job, at once or when it has finished"
+      summary: Get a job, optionally waiting for it to finish
       parameters:
-        - { name: waitMillis, in: query, description: "Wait for its end so long, but not longer than three quarters of what a request may take", schema: { type: integer, minimum: 0 } }
+        - { name: waitMillis, in: query, description: "How long to wait for the job to finish, up to three quarters of the request timeout", schema: { type: integer, minimum: 0 } }
       responses:
         "200":
-          description: "As it stands: if its state is QUEUED or RUNNING, it had not finished in this time"
+          description: The job. The state QUEUED or RUNNING means that it did not finish in time
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Job" }
@@ -861,10 +861,10 @@ paths:
       - $ref: "#/components/parameters/job"
     get:
       operationId: getOutput
-      summary: The end of what a job has written
+      summary: Get the latest output of a job
       responses:
         "200":
-          description: "Both of its streams together. Of a job that runs, only its member knows"
+          description: Standard output and error combined. While a job runs, only its member has the output
           content:
             application/json:
               schema:
@@ -872,9 +872,9 @@ paths:
                 required: [totalBytes]
                 additionalProperties: false
                 properties:
-                  totalBytes: { type: integer, description: How much it has written in all }
+                  totalBytes: { type: integer, description: "The total number of bytes that the job has written" }
                   text: { type: string }
-                  base64: { type: string, description: "Instead of a text, if it is none in UTF-8" }
+                  base64: { type: string, description: "Replaces text if the output is not valid UTF-8" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/jobs/{job}/cancel:
     parameters:
@@ -882,10 +882,10 @@ paths:
       - $ref: "#/components/parameters/job"
     post:
       operationId: cancelJob
-      summary: "Cancel a job: it never runs, or is ended. One that has finished stays as it is"
+      summary: Cancel a queued or running job. A finished job is not changed
       responses:
         "200":
-          description: "The job; if it still runs, its end comes soon"
+          description: The job. If it is still running, it will end shortly
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Job" }
@@ -893,10 +893,10 @@ paths:
   /v1/modules:
     get:
       operationId: listModules
-      summary: What this node could run a group on
+      summary: List the protocols, transports and security levels that this node supports
       responses:
         "200":
-          description: The names by which a change of the stack calls them
+          description: The names to use in a stack change
           content:
             application/json:
               schema:
@@ -913,7 +913,7 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: getStatistics
-      summary: All that this node can tell of the group
+      summary: Get this node's statistics for the group
       responses:
         "200":
           description: Counters, gauges and settings, by name
@@ -931,13 +931,13 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: streamPulse
-      summary: How the group fares, once a second
+      summary: Stream the group's status once a second
       description: >
-        Server-Sent Events, as many at any load: counts, never messages. The console is drawn from them. The first has the last two minutes, as far as somebody watched, and
-        all of the history.
+        Server-Sent Events with counters, not messages, at the same rate under any load. The console uses this stream.
+        The first event includes the whole history, and up to two minutes of earlier rates if another client was watching.
       responses:
         "200":
-          description: A pulse each second, without end
+          description: An endless stream of one pulse per second
           content:
             text/event-stream:
               schema: { $ref: "#/components/schemas/Pulse" }
@@ -947,15 +947,15 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: getHistory
-      summary: Views, stacks and suspicions since this node has been in the group
+      summary: List views, stack changes and suspicions since this node joined
       parameters:
         - name: after
           in: query
-          description: The id of the last event that was seen
+          description: Return only events after the one with this id
           schema: { type: integer, default: 0 }
       responses:
         "200":
-          description: The oldest first; the last 500
+          description: The last 500 events, oldest first
           content:
             application/json:
               schema:
@@ -970,17 +970,17 @@ paths:
       - $ref: "#/components/parameters/group"
     get:
       operationId: listDeliveries
-      summary: The messages delivered last
+      summary: List recently delivered messages
       description: >
-        Nobody listens while nobody asks: the first request waits up to a second for messages, and what comes in the half minute after the last is kept. In a busy group it
-        is the next page full. For every message, there are the events.
+        The node records messages only on demand. The first request waits up to a second for messages, and recording continues for 30 seconds
+        after the last request. In a busy group, recording stops when a page is full. To receive every message, use the event stream.
       parameters:
         - name: limit
           in: query
           schema: { type: integer, minimum: 1, maximum: 500, default: 100 }
       responses:
         "200":
-          description: The newest first, with the first 256 bytes of each
+          description: The first 256 bytes of each message, newest first
           content:
             application/json:
               schema:
@@ -995,7 +995,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: A token of the file of credentials, if the node has one
+      description: A token from the node's credentials file
   parameters:
     group:
       name: group
@@ -1028,17 +1028,17 @@ components:
       name: key
       in: query
       required: true
-      description: "Of the row: any bytes, percent-encoded where they are no letters or digits"
+      description: The row's key. Percent-encode all bytes other than letters and digits
       schema: { type: string }
     read:
       name: read
       in: query
       description: >
-        linearizable: all that anybody was told, anywhere, before the call is in the answer. local: what this node has now, at once, which may be older.
+        A linearizable read sees every write that any member acknowledged before the request. A local read returns immediately, but may be stale.
       schema: { enum: [linearizable, local], default: linearizable }
   responses:
     Acked:
-      description: It is done, at every member
+      description: The operation is in the log
       content:
         application/json:
           schema:
@@ -1049,7 +1049,7 @@ components:
               outcome: { const: acked }
               receipt: { $ref: "#/components/schemas/Receipt" }
     Written:
-      description: It is done, at every member
+      description: The write is in the log
       content:
         application/json:
           schema:
@@ -1061,7 +1061,7 @@ components:
               receipt: { $ref: "#/components/schemas/Receipt" }
               revision: { type: integer }
     Problem:
-      description: Why there is no other answer
+      description: An error
       content:
         application/problem+json:
           schema: { $ref: "#/components/schemas/Problem" }
@@ -1073,10 +1073,10 @@ components:
       properties:
         name: { type: string }
         state: { $ref: "#/components/schemas/State" }
-        why: { type: string, description: "Why it is in this state, for a person; empty if there is nothing to say" }
+        why: { type: string, description: "The reason for the state, for people; may be empty" }
         self: { type: string, description: "The name of this node" }
         incarnation: { $ref: "#/components/schemas/Hex" }
-        epoch: { type: integer, description: "Counts the stacks that the log has had" }
+        epoch: { type: integer, description: "Increases with each stack change" }
         stack: { $ref: "#/components/schemas/Stack" }
         view: { $ref: "#/components/schemas/View" }
     State:
@@ -1084,7 +1084,7 @@ components:
     AgreementKind:
       enum: [join, midpoint, average, own]
     AgreementValue:
-      description: "A number; of a join, whole numbers by name"
+      description: A number, or an object of integers for a join
       oneOf:
         - type: number
         - type: object
@@ -1098,21 +1098,21 @@ components:
         kind: { $ref: "#/components/schemas/AgreementKind" }
         contraction: { type: string }
         epsilon: { type: number }
-        value: { $ref: "#/components/schemas/AgreementValue", description: "Not there before anybody has proposed, as the next three" }
-        spread: { type: number, description: "How far apart members are" }
-        contributors: { type: integer, description: "How many members' proposals count" }
-        version: { $ref: "#/components/schemas/Hex", description: "Who sees the same version sees the same value" }
-        settled: { type: boolean, description: "Whether the log says that all members hold this" }
+        value: { $ref: "#/components/schemas/AgreementValue", description: "Absent until the first proposal, as are spread, contributors and version" }
+        spread: { type: number, description: "How far apart the members' values are" }
+        contributors: { type: integer, description: "The number of members whose proposals count" }
+        version: { $ref: "#/components/schemas/Hex", description: "Members with the same version have the same value" }
+        settled: { type: boolean, description: "Whether the log confirms that all members have this value" }
         settledAt: { $ref: "#/components/schemas/Receipt" }
         frozen:
           type: object
           required: [value, receipt]
           additionalProperties: false
-          description: "What the group committed itself to last"
+          description: The most recently committed value
           properties:
             value: { $ref: "#/components/schemas/AgreementValue" }
             receipt: { $ref: "#/components/schemas/Receipt" }
-        trouble: { type: string, description: "What keeps this node from moving, for a person; empty if nothing does" }
+        trouble: { type: string, description: "Why this node can't make progress, for people; empty if it can" }
     Job:
       type: object
       required: [id, state, why, command, place, submitted]
@@ -1120,16 +1120,16 @@ components:
       properties:
         id: { type: string }
         state: { enum: [QUEUED, RUNNING, SUCCEEDED, FAILED, CANCELLED, LOST, SKIPPED] }
-        why: { type: string, description: "Why it is in this state, for a person; perhaps empty" }
+        why: { type: string, description: "The reason for the state, for people; may be empty" }
         command: { type: array, items: { type: string } }
-        place: { type: integer, description: "In the queue; tells it from a later job of the same id" }
+        place: { type: integer, description: "The position in the queue, which distinguishes jobs that reuse an id" }
         submitted: { type: string, format: date-time }
-        member: { type: string, description: "That runs it, or ran it last; not there before it was begun, as the next three" }
+        member: { type: string, description: "The member that runs or last ran the job. Absent until the job starts, as are attempt, token and started" }
         attempt: { type: integer }
-        token: { type: integer, description: "Its fencing token, greater than that of any attempt before" }
+        token: { type: integer, description: "The attempt's fencing token, which is greater than those of earlier attempts" }
         started: { type: string, format: date-time }
         ended: { type: string, format: date-time }
-        exitCode: { type: integer, description: Of a command that ended by itself }
+        exitCode: { type: integer, description: "Present if the command exited on its own" }
     Hex:
       type: string
       pattern: "^[0-9a-f]+$"
@@ -1139,12 +1139,12 @@ components:
       additionalProperties: false
       properties:
         number: { type: integer }
-        index: { type: integer, description: "Its place in the log" }
-        line: { $ref: "#/components/schemas/Hex", description: "Names the unbroken history that it belongs to" }
+        index: { type: integer, description: "The view's index in the log" }
+        line: { $ref: "#/components/schemas/Hex", description: "Identifies the unbroken history that the view belongs to" }
         policy: { enum: [MAJORITY, LAST_SURVIVOR, STATIC] }
         members:
           type: array
-          description: Names, the oldest first
+          description: The members' names, oldest first
           items: { type: string }
     Member:
       type: object
@@ -1153,8 +1153,8 @@ components:
       properties:
         name: { type: string }
         incarnation: { $ref: "#/components/schemas/Hex" }
-        ordinal: { type: integer, description: "The smaller, the older" }
-        rank: { type: integer, description: "Its place among the members, from 0" }
+        ordinal: { type: integer, description: "Older members have smaller ordinals" }
+        rank: { type: integer, description: "The member's position in the view, starting at 0" }
         addresses: { $ref: "#/components/schemas/Texts" }
         properties: { $ref: "#/components/schemas/Texts" }
     Texts:
@@ -1174,13 +1174,13 @@ components:
       required: [protocol]
       additionalProperties: false
       properties:
-        protocol: { type: string, description: "ring or quorum, for example" }
-        transport: { type: string, description: "The group's, if it is not there" }
-        security: { type: string, description: "The group's, if it is not there" }
-        settings: { $ref: "#/components/schemas/Texts", description: "The protocol's own; what is not named has its default" }
+        protocol: { type: string, description: "For example ring or quorum" }
+        transport: { type: string, description: "Defaults to the current transport" }
+        security: { type: string, description: "Defaults to the current security level" }
+        settings: { $ref: "#/components/schemas/Texts", description: "The protocol's settings. Omitted settings return to their defaults" }
     Receipt:
       type: object
-      description: Where in the log something stands. A later operation has a greater one.
+      description: A position in the log. Later operations have greater receipts.
       required: [epoch, index]
       additionalProperties: false
       properties:
@@ -1188,13 +1188,13 @@ components:
         index: { type: integer }
     Token:
       type: string
-      description: "A fencing token, as EPOCH:INDEX: of two owners, the later has the greater"
+      description: A fencing token, as EPOCH:INDEX. Later holders have greater tokens
       pattern: "^[0-9]+:[0-9]+$"
     NumberType:
       enum: [long, byte, short, int, float, double]
       default: long
     Number:
-      description: "A number. Of the client, also as a text, since some languages lose digits of large ones. What is no number or infinite is a text: NaN"
+      description: A number. Clients may send it as a string to avoid losing precision. NaN and infinite values are always strings
       type: [number, string]
     Decision:
       enum: [COMMITTED, ROLLED_BACK, EXPIRED]
@@ -1203,11 +1203,11 @@ components:
       required: [revision]
       additionalProperties: false
       properties:
-        key: { type: string, description: "If it is a text in UTF-8" }
-        keyBase64: { type: string, description: If it is none }
-        revision: { type: integer, description: Of the write that gave it this value }
-        text: { type: string, description: "Its value, if that is a text in UTF-8" }
-        base64: { type: string, description: "Its value, if that is none" }
+        key: { type: string, description: "The key, if it is valid UTF-8" }
+        keyBase64: { type: string, description: "The key, if it is not valid UTF-8" }
+        revision: { type: integer, description: "The revision of the last write to this row" }
+        text: { type: string, description: "The value, if it is valid UTF-8" }
+        base64: { type: string, description: "The value, if it is not valid UTF-8" }
     Step:
       type: object
       required: [do, table]
@@ -1217,12 +1217,12 @@ components:
         table: { type: string }
         key: { type: string }
         keyBase64: { type: string, description: Instead of key }
-        text: { type: string, description: Of put and ifValue }
+        text: { type: string, description: "The value, for put and ifValue" }
         base64: { type: string, description: Instead of text }
-        revision: { type: integer, description: Of ifRevision }
-        timeToLiveMillis: { type: integer, description: Of put }
-        delta: { type: integer, description: Of add }
-        least: { type: integer, description: "Of add: it goes on only if the sum is not less" }
+        revision: { type: integer, description: "The expected revision, for ifRevision" }
+        timeToLiveMillis: { type: integer, description: "The row's time to live, for put" }
+        delta: { type: integer, description: "The amount, for add" }
+        least: { type: integer, description: "The minimum sum, for add. The transaction fails if the sum is smaller" }
     Event:
       type: object
       required: [type, receipt]
@@ -1230,83 +1230,83 @@ components:
         type:
           enum: [begin, view, message, stack, state, quiet, compacted]
           description: >
-            begin: the group as it is when the stream begins. view: a membership was installed. message: one was delivered. stack: the log goes on in another epoch. state: the
-            standing of this node changed. quiet: nothing for ten seconds. compacted: events are missing here.
+            begin: the group's state at the start of the stream. view: a view was installed. message: a message was delivered. stack: a new epoch began.
+            state: this node's state changed. quiet: there were no events for ten seconds. compacted: events are missing here.
         receipt: { $ref: "#/components/schemas/Receipt" }
-        group: { $ref: "#/components/schemas/Group", description: "Of begin" }
-        number: { type: integer, description: "Of view, as all that a view has" }
+        group: { $ref: "#/components/schemas/Group", description: "For begin events" }
+        number: { type: integer, description: "For view events, as are index, line, policy and members" }
         index: { type: integer }
         line: { $ref: "#/components/schemas/Hex" }
         policy: { type: string }
         members: { type: array, items: { type: string } }
-        joined: { type: array, items: { type: string }, description: "Of view; who was not in the view before" }
-        left: { type: array, items: { type: string }, description: "Of view; who was" }
+        joined: { type: array, items: { type: string }, description: "For view events, the new members" }
+        left: { type: array, items: { type: string }, description: "For view events, the members that left" }
         history:
           type: object
-          description: Of view; where this node's history of changes is. Members that have as many changes have the same hash.
+          description: For view events, the head of this node's change history. Members with the same count have the same hash.
           required: [count, hash]
           additionalProperties: false
           properties:
             count: { type: integer }
             hash: { $ref: "#/components/schemas/Hex" }
-        id: { type: string, description: "Of message; by which its submitter had it delivered once" }
-        view: { type: integer, description: "Of message; the number of the view in which it was delivered" }
-        sender: { type: string, description: "Of message" }
-        level: { enum: [BEST_EFFORT, RELIABLE, ATOMIC], description: "Of message" }
-        sha256: { $ref: "#/components/schemas/Hex", description: "Of message; the hash of its bytes" }
-        text: { type: string, description: "Of message; its bytes, if they are a text in UTF-8" }
-        base64: { type: string, description: "Of message; its bytes, if they are none" }
-        stack: { $ref: "#/components/schemas/Stack", description: "Of stack" }
-        state: { $ref: "#/components/schemas/State", description: "Of state" }
-        why: { type: string, description: "Of state" }
-        detail: { type: string, description: "Of compacted" }
+        id: { type: string, description: "For message events, the id that the submitter chose" }
+        view: { type: integer, description: "For message events, the number of the view in which the message was delivered" }
+        sender: { type: string, description: "For message events" }
+        level: { enum: [BEST_EFFORT, RELIABLE, ATOMIC], description: "For message events" }
+        sha256: { $ref: "#/components/schemas/Hex", description: "For message events, the hash of the payload" }
+        text: { type: string, description: "For message events, the payload if it is valid UTF-8" }
+        base64: { type: string, description: "For message events, the payload if it is not valid UTF-8" }
+        stack: { $ref: "#/components/schemas/Stack", description: "For stack events" }
+        state: { $ref: "#/components/schemas/State", description: "For state events" }
+        why: { type: string, description: "For state events" }
+        detail: { type: string, description: "For compacted events" }
     Pulse:
       type: object
       required: [rates, group, events]
       additionalProperties: false
       properties:
-        before: { type: array, items: { $ref: "#/components/schemas/Rates" }, description: "Of the first one; the oldest first" }
+        before: { type: array, items: { $ref: "#/components/schemas/Rates" }, description: "Earlier rates, oldest first. Only in the first pulse" }
         rates: { $ref: "#/components/schemas/Rates" }
         group:
           type: object
-          description: A group, as getGroup has it, with the names of its models, and its members as listMembers has them, each with how it fares
+          description: The group as in getGroup, with the names of its models, and its members as in listMembers with their statistics
           required: [name, state, why, self, epoch, stack, models, members]
           properties:
             models: { type: array, items: { type: string } }
             members: { type: array, items: { $ref: "#/components/schemas/Fellow" } }
-        events: { type: array, items: { $ref: "#/components/schemas/Happening" }, description: "Since the pulse before" }
+        events: { type: array, items: { $ref: "#/components/schemas/Happening" }, description: "The events since the previous pulse" }
     Rates:
       type: object
       required: [time, entries, bytes, read, delivery]
       additionalProperties: false
       properties:
         time: { $ref: "#/components/schemas/Time" }
-        entries: { type: integer, description: "Entries delivered here, a second" }
-        bytes: { type: integer, description: "The same in bytes" }
+        entries: { type: integer, description: "Entries delivered on this node per second" }
+        bytes: { type: integer, description: "Bytes delivered on this node per second" }
         read:
           type: object
-          description: How long linearizable reads took that this node made to measure it; empty if none was answered
+          description: The latency of this node's probe reads, which are linearizable; empty if none completed
           properties: { medianMicros: { type: integer }, maxMicros: { type: integer } }
         delivery:
           type: object
-          description: How long submissions of this node took to their delivery; empty if there were none
+          description: The time from submission to delivery on this node; empty if there were no submissions
           properties: { medianMicros: { type: integer }, p99Micros: { type: integer } }
     Fellow:
       type: object
       required: [name, self, role, linkTo, linkFrom, suspected]
       properties:
         name: { type: string }
-        self: { type: boolean, description: "Whether it is this node" }
+        self: { type: boolean, description: "Whether the member is this node" }
         role: { enum: [member, numberer, leader] }
-        linkTo: { type: boolean, description: "Whether the link from this node to it stands" }
+        linkTo: { type: boolean, description: "Whether the link from this node to the member is up" }
         linkFrom: { type: boolean }
-        suspected: { type: boolean, description: "Whether this node takes it for gone" }
+        suspected: { type: boolean, description: "Whether this node suspects the member" }
         roundTripMicros: { type: integer }
-        inFlightBytes: { type: integer, description: "Submitted there, and not delivered there yet" }
-        behind: { type: integer, description: "Entries that another member has delivered, and it has not" }
-        callbackBytes: { type: integer, description: "What waits there for listeners" }
-        pauses: { type: integer, description: "Changes of the stack that it has seen" }
-        lastPauseMicros: { type: integer, description: "For how long the last of them held its deliveries up" }
+        inFlightBytes: { type: integer, description: "Bytes that the member has submitted but not yet delivered" }
+        behind: { type: integer, description: "The number of entries by which the member lags behind another member" }
+        callbackBytes: { type: integer, description: "Bytes waiting for the member's listeners" }
+        pauses: { type: integer, description: "The number of stack changes that the member has seen" }
+        lastPauseMicros: { type: integer, description: "How long the last stack change paused the member's deliveries" }
     Happening:
       type: object
       required: [id, time, type]
@@ -1314,13 +1314,13 @@ components:
         id: { type: integer }
         time: { $ref: "#/components/schemas/Time" }
         type: { enum: [view, stack, state, suspicion, divergence] }
-        joined: { type: array, items: { type: string }, description: "Of view" }
+        joined: { type: array, items: { type: string }, description: "For view events" }
         left:
           type: object
-          description: "Of view; who left it, and why. died: its process ended. silent: nothing was heard of it. ejected: by a model. left: by its own wish."
+          description: "For view events, the members that left, with the reason: died (its process ended), silent (it stopped responding), ejected (by a model) or left (voluntarily)"
           additionalProperties: { enum: [died, silent, ejected, left] }
-        member: { type: string, description: "Of suspicion" }
-        suspected: { type: boolean, description: "Of suspicion; false when it was heard again" }
+        member: { type: string, description: "For suspicion events" }
+        suspected: { type: boolean, description: "For suspicion events. False if the member has responded again" }
         why: { type: string }
     Delivered:
       type: object
@@ -1341,14 +1341,14 @@ components:
       type: object
       required: [type, title, status, detail]
       properties:
-        type: { type: string, description: "urn:consort:problem: and a word that programs can tell it by" }
+        type: { type: string, description: "urn:consort:problem: followed by a word that identifies the error" }
         title: { type: string }
         status: { type: integer }
-        detail: { type: string, description: "What happened, why, and what to do, for a person" }
+        detail: { type: string, description: "What happened, why, and what to do, for people" }
         outcome:
           enum: [rejected, unknown]
-          description: "Of what changes something. rejected: surely not done, so it is safe to ask again. unknown: it may be done, or yet be done."
-        reason: { type: string, description: "Of rejected: BUSY, BLOCKED, TOO_LARGE, NOT_A_MEMBER, NO_SUCH_TARGET, REFUSED, or a model's own, as CONFLICT" }
-        nearest: { type: string, description: "The nearest name that is known" }
+          description: For requests that change something. rejected means certainly not done, so a retry is safe. unknown means possibly done, now or later.
+        reason: { type: string, description: "For rejected requests: BUSY, BLOCKED, TOO_LARGE, NOT_A_MEMBER, NO_SUCH_TARGET, REFUSED, or a model's error code, such as CONFLICT" }
+        nearest: { type: string, description: "The closest known name" }
         field: { type: string }
         parameter: { type: string }
