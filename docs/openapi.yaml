@@ -1297,7 +1297,7 @@ components:
       properties:
         name: { type: string }
         self: { type: boolean, description: "Whether the member is this node" }
-        role: { enum: [member, numberer, leader] }
+        role: { enum: [member, sequencer, leader] }
         linkTo: { type: boolean, description: "Whether the link from this node to the member is up" }
         linkFrom: { type: boolean }
         suspected: { type: boolean, description: "Whether this node suspects the member" }

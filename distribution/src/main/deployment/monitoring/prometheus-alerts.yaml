@@ -7,13 +7,13 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.instance }} is not in group {{ $labels.group }}, or the group can't go on there"
+          summary: "Node {{ $labels.instance }} is not in group {{ $labels.group }}, or the group is blocked there"
       - alert: ConsortViewsDiffer
         expr: max by (group) (consort_group_view_number) != min by (group) (consort_group_view_number)
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Nodes of group {{ $labels.group }} are in different views: the network is cut, or one hangs"
+          summary: "Nodes of group {{ $labels.group }} are in different views: the network is partitioned, or a node hangs"
       - alert: ConsortDeliveryStands
         expr: consort_delivery_gap_seconds > 10
         labels: {severity: critical}
@@ -23,22 +23,22 @@ groups:
         expr: consort_storage_failing == 1
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} fails; it takes no part in decisions of group {{ $labels.group }}"
+          summary: "The disk of {{ $labels.instance }} is failing; the node takes no part in decisions of group {{ $labels.group }}"
       - alert: ConsortDiverged
         expr: increase(consort_group_divergences_total[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} had ordered what group {{ $labels.group }} had not: a file in data/ has it"
+          summary: "{{ $labels.instance }} diverged from group {{ $labels.group }}; its entries are in a divergence file in data/"
       - alert: ConsortForgedFrames
         expr: increase(consort_forged_frames_total[15m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "Somebody changes or makes up frames on links of {{ $labels.instance }}"
+          summary: "Forged or altered frames were received by {{ $labels.instance }}"
       - alert: ConsortGroupBlocks
         expr: increase(consort_group_blocked_seconds_total[15m]) > 30
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} was blocked for {{ $value }} s of 15 min at {{ $labels.instance }}"
+          summary: "Group {{ $labels.group }} was blocked for {{ $value }} s of the last 15 min at {{ $labels.instance }}"
       - alert: ConsortNodeComesAndGoes
         expr: increase(consort_group_rejoins_total[15m]) > 3
         labels: {severity: warning}
@@ -59,24 +59,24 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "One in a hundred deliveries of group {{ $labels.group }} takes more than {{ $value }} s"
+          summary: "The p99 delivery latency of group {{ $labels.group }} is {{ $value }} s"
       - alert: ConsortSlowDisk
         expr: histogram_quantile(0.99, sum by (group, instance, le) (rate(consort_storage_fsync_seconds_bucket[5m]))) > 0.05
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "One in a hundred fsyncs of {{ $labels.instance }} takes more than {{ $value }} s"
+          summary: "The p99 fsync latency of {{ $labels.instance }} is {{ $value }} s"
       - alert: ConsortRefusesSubmissions
         expr: rate(consort_inbox_refusals_total[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} answers submissions to group {{ $labels.group }} with BUSY"
+          summary: "{{ $labels.instance }} rejects submissions to group {{ $labels.group }} with BUSY"
       - alert: ConsortCallbacksLag
         expr: increase(consort_callbacks_lags_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} waits for callbacks of the application at {{ $labels.instance }}"
+          summary: "Group {{ $labels.group }} is waiting for application callbacks at {{ $labels.instance }}"
       - alert: ConsortStrangers
         expr: increase(consort_transport_denied_handshakes_total[15m]) > 10
         labels: {severity: warning}

@@ -27,7 +27,7 @@ final class Pages extends HttpServlet {
         String name = path.equals("/") ? "index.html" : path.substring(1);
         Optional<byte[]> file = read(name);
         if (file.isEmpty()) {
-            response.sendError(HttpServletResponse.SC_NOT_FOUND, "the console has no such file; it begins at /");
+            response.sendError(HttpServletResponse.SC_NOT_FOUND, "no such file in the console; its start page is /");
             return;
         }
         response.setContentType(TYPES.get(name.substring(name.lastIndexOf('.') + 1)));

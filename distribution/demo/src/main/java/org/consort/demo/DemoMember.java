@@ -107,7 +107,7 @@ public final class DemoMember implements GroupListener {
                 stays = true;
                 link.send("staying");
             }
-            default -> link.send("error unknown order '" + words[0] + "'");
+            default -> link.send("error unknown command '" + words[0] + "'");
         }
     }
 

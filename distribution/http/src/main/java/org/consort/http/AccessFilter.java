@@ -80,7 +80,7 @@ final class AccessFilter implements Preprocessor {
             throw new Problem(
                     Problem.MISDIRECTED,
                     "wrong-host",
-                    "this server is not called '" + host + "': use " + String.join(" or ", names)
+                    "'" + host + "' is not a name of this server: use " + String.join(" or ", names)
                             + ", or add the name to 'names' in org.consort.http.cfg");
         }
         String origin = request.getHeader("Origin");
@@ -88,11 +88,12 @@ final class AccessFilter implements Preprocessor {
             throw new Problem(
                     Problem.FORBIDDEN,
                     "wrong-origin",
-                    "a page of '" + origin + "' has no access to groups of '" + host + "'");
+                    "a page from '" + origin + "' is not allowed to access the groups of '" + host + "'");
         }
         if ("cross-site".equals(request.getHeader("Sec-Fetch-Site"))
                 && !request.getMethod().equals("GET")) {
-            throw new Problem(Problem.FORBIDDEN, "wrong-origin", "a page from elsewhere has no access to groups");
+            throw new Problem(
+                    Problem.FORBIDDEN, "wrong-origin", "a page from another site is not allowed to access groups");
         }
         Optional<TokenFile.Client> client = client(request.getHeader("Authorization"));
         if (client.isEmpty()) {
@@ -120,8 +121,8 @@ final class AccessFilter implements Preprocessor {
         return new Problem(
                 Problem.FORBIDDEN,
                 "wrong-role",
-                "this needs a token with the role '" + role.label()
-                        + "': see the lines NAME:ROLE = TOKEN in the file of credentials");
+                "this request requires a token with the role '" + role.label()
+                        + "': see the NAME:ROLE = TOKEN lines in the credentials file");
     }
 
     /** The response to a request without a valid token, with an optional reason why one is required. */
@@ -129,7 +130,7 @@ final class AccessFilter implements Preprocessor {
         return new Problem(
                         Problem.UNAUTHORIZED,
                         "no-credentials",
-                        why + "send a token of the file of credentials: 'Authorization: Bearer TOKEN'")
+                        why + "send a token from the credentials file: 'Authorization: Bearer TOKEN'")
                 // Browsers consider only the first scheme, and ask the user for a password only for this one.
                 .header("WWW-Authenticate", "Basic realm=\"consort\"");
     }

@@ -61,12 +61,12 @@ final class AgreementHandlers {
         if (all.isEmpty()) {
             throw Refusals.refused(
                     AgreementError.NO_SUCH_AGREEMENT.name(),
-                    "no agreement '" + name + "' here, and no other; PUT to its path opens one");
+                    "no agreement '" + name + "'; none is open yet. A PUT request to this path opens one");
         }
         String nearest = NameSuggestions.to(name, all.keySet()).get(0);
         throw Refusals.refused(
                         AgreementError.NO_SUCH_AGREEMENT.name(),
-                        "no agreement '" + name + "' here; nearest: '" + nearest + "'")
+                        "no agreement '" + name + "'; closest match: '" + nearest + "'")
                 .with("nearest", nearest);
     }
 
@@ -113,10 +113,11 @@ final class AgreementHandlers {
     private static AgreementKind<?> kind(ApiRequest request, JsonFields fields) {
         String name = fields.text("kind");
         if (fields.has("contraction") != name.equals("own")) {
-            throw fields.wrong("contraction", "names the function of kind 'own', and goes with no other");
+            throw fields.wrong("contraction", "names the function of kind 'own' and is not allowed with other kinds");
         }
         if (fields.has("epsilon") && name.equals("join")) {
-            throw fields.wrong("epsilon", "goes with numbers: of a join, members come to hold the same");
+            throw fields.wrong(
+                    "epsilon", "applies only to numeric kinds: with kind 'join', all members reach the same value");
         }
         double epsilon = fields.has("epsilon") ? fields.decimal("epsilon") : EPSILON;
         return request.ask(() -> switch (name) {
@@ -127,7 +128,7 @@ final class AgreementHandlers {
             default ->
                 throw fields.wrong(
                         "kind",
-                        "is '" + name + "'; nearest known: '"
+                        "has the unknown value '" + name + "'; closest match: '"
                                 + NameSuggestions.to(name, KINDS).get(0) + "'");
         });
     }

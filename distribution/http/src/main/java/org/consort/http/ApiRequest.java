@@ -81,7 +81,7 @@ final class ApiRequest {
         } else {
             throw AccessFilter.unknown(
                     why
-                            + ", so this is for those who know one of the container's tokens, by default in data/http-tokens of its home: ");
+                            + ", so this request requires one of the container's tokens, by default in data/http-tokens in its home: ");
         }
     }
 
@@ -130,7 +130,7 @@ final class ApiRequest {
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("what groups answer never fails: " + e.getCause(), e);
+            throw new IllegalStateException("a group request failed unexpectedly: " + e.getCause(), e);
         }
     }
 
@@ -179,7 +179,7 @@ final class ApiRequest {
     String choice(String parameter, List<String> words) {
         String word = query.text(parameter).orElse(words.get(0));
         if (!words.contains(word)) {
-            throw Query.wrong(parameter, "is '" + word + "': it is to be " + String.join(" or ", words));
+            throw Query.wrong(parameter, "is '" + word + "', but must be " + String.join(" or ", words));
         }
         return word;
     }

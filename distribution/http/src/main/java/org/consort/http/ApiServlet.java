@@ -89,7 +89,7 @@ final class ApiServlet extends HttpServlet {
             return new Problem(
                             Problem.UNAVAILABLE,
                             "busy",
-                            "as many requests as this node takes at once are waiting: 'requests.limit' in org.consort.http.cfg")
+                            "too many requests are waiting on this node: see 'requests.limit' in org.consort.http.cfg")
                     .later()
                     .response();
         }
@@ -134,7 +134,7 @@ final class ApiServlet extends HttpServlet {
         streams.close();
         serverContext.groups().pulses().close();
         if (!exchanges.stop(STOP_MILLIS)) {
-            LOG.info("the server stops although some requests have no response yet");
+            LOG.info("stopping the server although some requests are still in progress");
         }
     }
 }

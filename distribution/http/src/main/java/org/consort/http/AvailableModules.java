@@ -40,7 +40,7 @@ final class AvailableModules {
                 names.add(String.valueOf(each.getProperty(property)));
             }
         } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException("no filter is a valid one", e);
+            throw new IllegalStateException("invalid service filter", e);
         }
         return names;
     }

@@ -80,12 +80,12 @@ final class BodyReader implements ReadListener {
     }
 
     private static Problem incomplete(Throwable failure) {
-        return Problem.bad("no-body", "the body did not arrive completely: " + failure.getMessage())
+        return Problem.bad("no-body", "the request body is incomplete: " + failure.getMessage())
                 .header("Connection", "close");
     }
 
     private static Problem late() {
-        return new Problem(Problem.REQUEST_TIMEOUT, "too-slow", "the body did not arrive in time")
+        return new Problem(Problem.REQUEST_TIMEOUT, "too-slow", "timed out reading the request body")
                 .header("Connection", "close");
     }
 
@@ -93,7 +93,8 @@ final class BodyReader implements ReadListener {
         return new Problem(
                         Problem.TOO_LARGE,
                         "too-large",
-                        "a body has " + limit + " bytes at most: 'body.limit.bytes' in org.consort.http.cfg says so")
+                        "the request body exceeds the limit of " + limit
+                                + " bytes: see 'body.limit.bytes' in org.consort.http.cfg")
                 .header("Connection", "close");
     }
 }

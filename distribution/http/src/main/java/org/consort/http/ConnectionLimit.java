@@ -66,7 +66,7 @@ final class ConnectionLimit implements ConnectorFactory {
     @Override
     public Connector createConnector(org.eclipse.jetty.server.Server server) {
         if (server.getConnectors().length == 0) {
-            throw new IllegalStateException("the HTTP server has not opened its port: see the error before this one");
+            throw new IllegalStateException("the HTTP server has not opened its port: see the previous error");
         }
         ServerConnector connector = (ServerConnector) server.getConnectors()[0];
         NetworkConnectionLimit limit = new NetworkConnectionLimit(most, connector) {
@@ -125,8 +125,8 @@ final class ConnectionLimit implements ConnectorFactory {
         if (System.nanoTime() - warnedNanos >= WARNING_NANOS) {
             warnedNanos = System.nanoTime();
             LOG.warn(
-                    "the HTTP server has {} connections, which is its limit: idle ones are closed, and new ones wait. If clients need more, raise 'ulimit -n'"
-                            + " and 'connections.limit' in org.consort.http.cfg",
+                    "the HTTP server has reached its limit of {} connections: idle ones are closed, and new ones wait. If clients need more,"
+                            + " raise 'ulimit -n' and 'connections.limit' in org.consort.http.cfg",
                     most);
         }
     }

@@ -101,7 +101,7 @@ final class ControlHandlers {
 
     private static Target target(JsonFields fields) {
         if (fields.has("members") && fields.has("where")) {
-            throw fields.wrong("where", "goes without 'members'");
+            throw fields.wrong("where", "cannot be combined with 'members'");
         }
         if (fields.has("members")) {
             return new Target.Named(Set.copyOf(fields.list("members")));

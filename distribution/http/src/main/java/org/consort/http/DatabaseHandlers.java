@@ -82,7 +82,7 @@ final class DatabaseHandlers {
     private static ApiResponse scan(ApiRequest request) throws InterruptedException {
         long limit = request.query().number("limit").orElse(ROWS);
         if (limit < 1 || limit > MOST_ROWS) {
-            throw Query.wrong("limit", "is to be from 1 to " + MOST_ROWS);
+            throw Query.wrong("limit", "must be from 1 to " + MOST_ROWS);
         }
         KeyRange range = request.ask(() -> range(request.query()));
         protectJobs(request, request.variable("table"));
@@ -99,7 +99,7 @@ final class DatabaseHandlers {
     private static KeyRange range(Query query) {
         if (query.bytes("prefix").isPresent()) {
             if (query.bytes("from").isPresent() || query.bytes("to").isPresent()) {
-                throw Query.wrong("prefix", "goes without 'from' and 'to'");
+                throw Query.wrong("prefix", "cannot be combined with 'from' and 'to'");
             }
             return KeyRange.prefix(Key.of(query.bytes("prefix").get()));
         }

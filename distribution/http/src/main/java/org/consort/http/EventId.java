@@ -26,7 +26,7 @@ record EventId(Receipt at, OptionalLong line) {
         boolean hasLine = parts.matches();
         Receipt at = GroupJson.readReceipt(hasLine ? parts.group(1) : text)
                 .orElseThrow(() -> Query.wrong(
-                        "after", "is '" + text + "': it is to be EPOCH:INDEX, as in 3:120, or EPOCH:INDEX:LINE"));
+                        "after", "is '" + text + "', but must be EPOCH:INDEX, such as 3:120, or EPOCH:INDEX:LINE"));
         return new EventId(
                 at, hasLine ? OptionalLong.of(Long.parseUnsignedLong(parts.group(2), HEX)) : OptionalLong.empty());
     }

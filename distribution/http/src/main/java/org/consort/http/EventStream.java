@@ -52,7 +52,7 @@ final class EventStream {
                     // This node is back in another history, which may use the same receipts again.
                     last = NOTHING;
                 }
-                write(compacted("this node was out of the group, or this reader was too slow. Read the state again"));
+                write(compacted("this node was out of the group, or this client was too slow. Read the state again"));
                 continue;
             }
             for (GroupEvent event : batch.get()) {
@@ -81,7 +81,7 @@ final class EventStream {
         }
         String why = seen.get().equals(NOTHING)
                 ? "this node can't find that event in its history: the group may have been founded again"
-                : "what came after " + seen.get() + " is kept no longer, or was never received here";
+                : "the events after " + seen.get() + " are no longer kept, or this node never received them";
         write(compacted(why + ". Read the state again"));
         return events.first();
     }

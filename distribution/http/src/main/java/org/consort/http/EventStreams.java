@@ -59,7 +59,7 @@ final class EventStreams {
             throw new Problem(
                             Problem.UNAVAILABLE,
                             "busy",
-                            "as many event streams as this node serves are open: 'streams.limit' in org.consort.http.cfg")
+                            "too many event streams are open on this node: see 'streams.limit' in org.consort.http.cfg")
                     .later();
         }
         try {
@@ -70,7 +70,7 @@ final class EventStreams {
                 boolean isKnown = seen.isEmpty() || isInHistory(seen.get(), events, apiRequest);
                 new EventStream(events, request, response).run(seen.map(id -> isKnown ? id.at() : EventStream.NOTHING));
             } catch (IOException e) {
-                LOG.debug("group={} a reader of events has disconnected", group.name(), e);
+                LOG.debug("group={} an event stream client disconnected", group.name(), e);
             } finally {
                 collector.left();
             }

@@ -77,7 +77,7 @@ final class Exchange {
             }
             out.setWriteListener(new BodyWriter(this, out, body));
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("a client has gone before its response", e);
+            LOG.debug("a client disconnected before it got its response", e);
             end();
         }
     }
@@ -87,14 +87,14 @@ final class Exchange {
         return isRead
                 ? noMemory()
                 : Refusals.unknown(
-                        "slow clients take up the memory for its response. Read the state before you try again");
+                        "slow clients have used up the memory for responses. Read the state before you try again");
     }
 
     static Problem noMemory() {
         return new Problem(
                         Problem.UNAVAILABLE,
                         "busy",
-                        "slow clients take up the memory for large requests or responses: try again later")
+                        "slow clients have used up the memory for large requests and responses: try again later")
                 .later();
     }
 
@@ -102,7 +102,7 @@ final class Exchange {
         if (client.isClosed()) {
             pending.giveUp().run();
             // It may have closed only its output, and must not read an empty response with status 200.
-            send(Refusals.unknown("the client closed its side of the connection, so the server gave up the request")
+            send(Refusals.unknown("the client closed its side of the connection, so the server abandoned the request")
                     .header("Connection", "close")
                     .response());
         } else {

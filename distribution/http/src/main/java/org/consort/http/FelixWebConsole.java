@@ -55,7 +55,7 @@ public final class FelixWebConsole {
             stop();
             throw new IllegalStateException(
                     "the Felix Web Console can't start from " + folder + ": " + e
-                            + ". If something is missing there, unpack the distribution again",
+                            + ". If files are missing there, unpack the distribution again",
                     e);
         }
         LOG.info(
@@ -84,7 +84,7 @@ public final class FelixWebConsole {
             try {
                 bundle.uninstall();
             } catch (BundleException | IllegalStateException e) {
-                LOG.debug("gone already, or the container is going down", e);
+                LOG.debug("already uninstalled, or the container is stopping", e);
             }
         }
     }

@@ -84,7 +84,7 @@ final class GroupHandlers {
         try {
             return Message.checkId(id);
         } catch (IllegalArgumentException e) {
-            throw Query.wrong("id", "is none: " + e.getMessage());
+            throw Query.wrong("id", "is invalid: " + e.getMessage());
         }
     }
 
@@ -102,10 +102,11 @@ final class GroupHandlers {
                         .orElse(""),
                 fields.texts("settings"));
         if (!stack.security().isEmpty()) {
-            request.wantToken("another security level can open the group to others, or lock members out");
+            request.wantToken("changing the security level can expose the group or lock members out");
         }
         if (!stack.transport().isEmpty() && !present.security().startsWith("encrypted")) {
-            request.wantToken("the group is not encrypted, and another transport can take away the protection of TLS");
+            request.wantToken(
+                    "the group is not encrypted, and changing the transport can remove the protection of TLS");
         }
         return stack;
     }
@@ -122,7 +123,7 @@ final class GroupHandlers {
             return ApiResponse.of(facts);
         }
         if (outcome instanceof StackOutcome.Refused refused) {
-            throw new Problem(Problem.CONFLICT, "rejected", "nothing has changed: " + refused.why())
+            throw new Problem(Problem.CONFLICT, "rejected", "nothing was changed: " + refused.why())
                     .with("outcome", "rejected")
                     .with("reason", Outcome.Reason.REFUSED);
         }

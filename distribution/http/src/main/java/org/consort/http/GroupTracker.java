@@ -48,9 +48,10 @@ final class GroupTracker {
         List<String> nearest =
                 NameSuggestions.to(name, groups.stream().map(Group::name).toList());
         String offer = nearest.isEmpty()
-                ? "this node is in no group: 'consort status' tells why"
-                : "nearest: '" + nearest.get(0) + "'";
-        Problem problem = new Problem(Problem.NOT_FOUND, "no-such-group", "no group '" + name + "' here; " + offer);
+                ? "this node is not in any group: 'consort status' shows why"
+                : "closest match: '" + nearest.get(0) + "'";
+        Problem problem =
+                new Problem(Problem.NOT_FOUND, "no-such-group", "no group '" + name + "' on this node; " + offer);
         return nearest.isEmpty() ? problem : problem.with("nearest", nearest.get(0));
     }
 }

@@ -108,7 +108,7 @@ final class HttpListener implements HttpConfiguration.Customizer {
                 }
             }
         } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException("a filter of this class does not read", e);
+            throw new IllegalStateException("invalid service filter", e);
         }
     }
 
@@ -119,7 +119,7 @@ final class HttpListener implements HttpConfiguration.Customizer {
             free.bind(new InetSocketAddress(settings.host(), settings.port()));
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "org.consort.http: can't listen at " + settings.address() + ": " + e.getMessage()
+                    "org.consort.http: can't listen on " + settings.address() + ": " + e.getMessage()
                             + ". Set another 'port' in etc/org.consort.http.cfg",
                     e);
         }
@@ -162,7 +162,7 @@ final class HttpListener implements HttpConfiguration.Customizer {
         try {
             pendingUpdates().get(START_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("the HTTP server has not started within {} s; it is closed anyway", START_SECONDS);
+            LOG.warn("the HTTP server did not start within {} s; closing it anyway", START_SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

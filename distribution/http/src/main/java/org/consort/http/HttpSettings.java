@@ -67,7 +67,7 @@ record HttpSettings(
         if (configuration.containsKey("credentials") && !own.containsKey("credentials")) {
             throw new IllegalArgumentException(
                     OWNER
-                            + ": 'credentials' is empty, perhaps because it names a variable that is not set. Set it to the file of tokens");
+                            + ": 'credentials' is empty, perhaps because it refers to a variable that is not set. Set it to the path of the token file");
         }
         Settings given = new Settings(OWNER, own).allow(KNOWN);
         HttpSettings settings = new HttpSettings(
@@ -106,13 +106,14 @@ record HttpSettings(
     private void refuseIfOpen() {
         try {
             if (credentials.isEmpty() && !InetAddress.getByName(host).isLoopbackAddress()) {
-                throw new IllegalArgumentException(OWNER + ": on '" + host
-                        + "' everybody who reaches this machine could change its groups. Set 'credentials' to a file of lines"
-                        + " NAME = TOKEN that only its owner may read, or 'host' to 127.0.0.1");
+                throw new IllegalArgumentException(
+                        OWNER + ": on '" + host + "', anyone who can reach this machine could change its groups."
+                                + " Set 'credentials' to a file of NAME = TOKEN lines that only its owner can read, or set 'host' to 127.0.0.1");
             }
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException(
-                    OWNER + ": 'host' is '" + host + "', which is no address of this machine: " + e.getMessage(), e);
+                    OWNER + ": 'host' is '" + host + "', which is not an address of this machine: " + e.getMessage(),
+                    e);
         }
     }
 }

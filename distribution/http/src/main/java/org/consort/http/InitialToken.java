@@ -47,13 +47,15 @@ final class InitialToken {
         try (var out = Files.newByteChannel(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownersAlone(file))) {
             writeOrDelete(out, line, file);
-            LOG.info("credentials={} made with a random token: browsers take it as the password of any user", file);
+            LOG.info(
+                    "credentials={} created with a random token: in a browser, enter it as the password, with any user name",
+                    file);
         } catch (FileAlreadyExistsException e) {
             // Written by the user, or created at an earlier start.
             LOG.debug("credentials={}", file);
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "org.consort.http: the file of credentials " + file + " is not there and can't be made: " + e, e);
+                    "org.consort.http: the credentials file " + file + " does not exist and can't be created: " + e, e);
         }
         return file;
     }

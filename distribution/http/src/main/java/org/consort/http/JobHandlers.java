@@ -41,7 +41,7 @@ final class JobHandlers {
 
     private static void checkReader(ApiRequest request) {
         if (!request.isOwn()) {
-            request.wantToken("the commands and the output of jobs can have secrets");
+            request.wantToken("job commands and their output can contain secrets");
         }
     }
 
@@ -50,7 +50,7 @@ final class JobHandlers {
         boolean finished = request.choice("finished", List.of("false", "true")).equals("true");
         long limit = request.query().number("limit").orElse(LISTED);
         if (limit < 1 || limit > MOST_LISTED) {
-            throw Query.wrong("limit", "is to be from 1 to " + MOST_LISTED);
+            throw Query.wrong("limit", "must be from 1 to " + MOST_LISTED);
         }
         List<Job> jobs = answer(request, scheduler(request).jobs()).stream()
                 .filter(job -> job.state().isFinal() == finished)
@@ -96,7 +96,7 @@ final class JobHandlers {
 
     private static Problem none(String id) {
         return refused(new SchedulerException(
-                SchedulerException.Reason.NO_SUCH_JOB, "there is no job '" + id + "', or none any more"));
+                SchedulerException.Reason.NO_SUCH_JOB, "job '" + id + "' does not exist or has expired"));
     }
 
     private static ApiResponse output(ApiRequest request) throws InterruptedException {
@@ -109,8 +109,8 @@ final class JobHandlers {
             throw new Problem(
                     Problem.NOT_FOUND,
                     "no-output",
-                    "nothing is known here of what '" + id + "' has written: it is " + job.state()
-                            + ". Of a job that runs, the member that runs it knows; of others, all do when it has finished");
+                    "the output of job '" + id + "' is not available on this node: the job is " + job.state()
+                            + ". Until a job finishes, only the member that runs it has its output");
         }
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("totalBytes", output.get().total());
@@ -188,7 +188,7 @@ final class JobHandlers {
         return switch (no.reason()) {
             case NO_SUCH_JOB, ID_TAKEN -> Refusals.refused(no.reason().name(), detail);
             case FULL, UNAVAILABLE ->
-                new Problem(Problem.UNAVAILABLE, "rejected", "surely not done: " + detail)
+                new Problem(Problem.UNAVAILABLE, "rejected", "not executed: " + detail)
                         .with("outcome", "rejected")
                         .with("reason", no.reason())
                         .later();

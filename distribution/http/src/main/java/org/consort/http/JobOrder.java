@@ -34,7 +34,7 @@ final class JobOrder {
      */
     static JobSpec spec(JsonFields fields) {
         if (fields.has("command") == fields.has("shell")) {
-            throw fields.wrong("command", "or 'shell' has to be there, and not both");
+            throw fields.wrong("command", "or 'shell' is required, but not both");
         }
         JobSpec command = fields.has("shell")
                 ? JobSpec.shell(fields.text("shell"))

@@ -37,7 +37,7 @@ final class Json {
         try (JsonGenerator generator = FACTORY.createGenerator(out)) {
             write(value, generator);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory is always written", e);
+            throw new UncheckedIOException("cannot happen with an in-memory stream", e);
         }
         return out.toByteArray();
     }
@@ -84,17 +84,17 @@ final class Json {
     static Map<String, Object> readObject(byte[] text) {
         try (JsonParser parser = FACTORY.createParser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw Problem.bad("not-json", "the body is to be a JSON object: {...}");
+                throw Problem.bad("not-json", "the request body must be a JSON object: {...}");
             }
             Map<String, Object> object = object(parser);
             if (parser.nextToken() != null) {
-                throw Problem.bad("not-json", "something follows the JSON object of the body");
+                throw Problem.bad("not-json", "the request body has extra content after the JSON object");
             }
             return object;
         } catch (IOException e) {
             // The first line says what is wrong; the rest repeats the text.
             String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-            throw Problem.bad("not-json", "the body does not read as JSON: " + why);
+            throw Problem.bad("not-json", "the request body is not valid JSON: " + why);
         }
     }
 
@@ -117,7 +117,9 @@ final class Json {
             case VALUE_NUMBER_INT -> parser.getLongValue();
             case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
             default ->
-                throw Problem.bad("wrong-field", "'" + name + "' is " + parser.getText() + ": leave it out")
+                throw Problem.bad(
+                                "wrong-field",
+                                "'" + name + "' must not be " + parser.getText() + ": omit the field instead")
                         .with("field", name);
         };
     }

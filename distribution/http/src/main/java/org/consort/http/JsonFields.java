@@ -37,8 +37,8 @@ final class JsonFields {
     static Problem unknown(String what, String name, List<String> nearest) {
         Problem problem = Problem.bad(
                 "unknown-" + what,
-                "no " + what + " '" + name + "' here; "
-                        + (nearest.isEmpty() ? "there is none" : "nearest known: '" + nearest.get(0) + "'"));
+                "unknown " + what + " '" + name + "'; "
+                        + (nearest.isEmpty() ? "none is available" : "closest match: '" + nearest.get(0) + "'"));
         return nearest.isEmpty() ? problem : problem.with(what, name).with("nearest", nearest.get(0));
     }
 
@@ -47,36 +47,36 @@ final class JsonFields {
     }
 
     String text(String name) {
-        return textIf(name).orElseThrow(() -> wrong(name, "is missing: a text"));
+        return textIf(name).orElseThrow(() -> wrong(name, "is missing: expected a string"));
     }
 
     Optional<String> textIf(String name) {
-        return typed(name, String.class, "a text");
+        return typed(name, String.class, "a string");
     }
 
     long number(String name) {
-        return numberIf(name).orElseThrow(() -> wrong(name, "is missing: a whole number"));
+        return numberIf(name).orElseThrow(() -> wrong(name, "is missing: expected an integer"));
     }
 
     Optional<Long> numberIf(String name) {
-        return typed(name, Long.class, "a whole number");
+        return typed(name, Long.class, "an integer");
     }
 
     /** A number, with or without a fraction. */
     double decimal(String name) {
         return typed(name, Number.class, "a number")
-                .orElseThrow(() -> wrong(name, "is missing: a number"))
+                .orElseThrow(() -> wrong(name, "is missing: expected a number"))
                 .doubleValue();
     }
 
     /** Whole numbers by name. */
     Map<String, Long> numbers(String name) {
         Map<String, Long> numbers = new TreeMap<>();
-        Map<?, ?> given = typed(name, Map.class, "an object of whole numbers")
-                .orElseThrow(() -> wrong(name, "is missing: an object of whole numbers"));
+        Map<?, ?> given = typed(name, Map.class, "an object with integer values")
+                .orElseThrow(() -> wrong(name, "is missing: expected an object with integer values"));
         given.forEach((each, value) -> {
             if (!(value instanceof Long number)) {
-                throw wrong(name + "." + each, "is to be a whole number");
+                throw wrong(name + "." + each, "must be an integer");
             }
             numbers.put(String.valueOf(each), number);
         });
@@ -90,7 +90,7 @@ final class JsonFields {
     /** Bytes, which the client gives as {@code text} or as {@code base64}. */
     byte[] bytes() {
         if (has("text") == has("base64")) {
-            throw wrong("text", "or 'base64' has to be there, and not both");
+            throw wrong("text", "or 'base64' is required, but not both");
         }
         return textIf("text").map(text -> text.getBytes(StandardCharsets.UTF_8)).orElseGet(() -> decoded("base64"));
     }
@@ -100,7 +100,7 @@ final class JsonFields {
         try {
             return Base64.getDecoder().decode(text(name));
         } catch (IllegalArgumentException e) {
-            throw wrong(name, "is no base64: " + e.getMessage());
+            throw wrong(name, "is not valid base64: " + e.getMessage());
         }
     }
 
@@ -112,9 +112,9 @@ final class JsonFields {
     /** A list of strings; empty if the field is missing. */
     List<String> list(String name) {
         List<String> texts = new ArrayList<>();
-        for (Object each : typed(name, List.class, "a list of texts").orElse(List.of())) {
+        for (Object each : typed(name, List.class, "a list of strings").orElse(List.of())) {
             if (!(each instanceof String text)) {
-                throw wrong(name, "is to be a list of texts");
+                throw wrong(name, "must be a list of strings");
             }
             texts.add(text);
         }
@@ -124,11 +124,11 @@ final class JsonFields {
     /** Strings by name; empty if the field is missing. */
     Map<String, String> texts(String name) {
         Map<String, String> texts = new TreeMap<>();
-        typed(name, Map.class, "an object of texts").ifPresent(map -> {
+        typed(name, Map.class, "an object with string values").ifPresent(map -> {
             for (Object each : map.entrySet()) {
                 Map.Entry<?, ?> entry = (Map.Entry<?, ?>) each;
                 if (entry.getValue() instanceof Map || entry.getValue() instanceof List) {
-                    throw wrong(name + "." + entry.getKey(), "is to be a text");
+                    throw wrong(name + "." + entry.getKey(), "must be a string");
                 }
                 texts.put(String.valueOf(entry.getKey()), String.valueOf(entry.getValue()));
             }
@@ -142,7 +142,7 @@ final class JsonFields {
         List<JsonFields> objects = new ArrayList<>();
         for (Object each : typed(name, List.class, "a list of objects").orElse(List.of())) {
             if (!(each instanceof Map)) {
-                throw wrong(name + "[" + objects.size() + "]", "is to be an object");
+                throw wrong(name + "[" + objects.size() + "]", "must be an object");
             }
             objects.add(new JsonFields(where + name + "[" + objects.size() + "].", (Map<String, Object>) each, known));
         }
@@ -164,7 +164,7 @@ final class JsonFields {
             return Optional.empty();
         }
         if (!type.isInstance(value)) {
-            throw wrong(name, "is to be " + wanted);
+            throw wrong(name, "must be " + wanted);
         }
         return Optional.of(type.cast(value));
     }

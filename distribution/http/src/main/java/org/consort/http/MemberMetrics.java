@@ -59,7 +59,7 @@ final class MemberMetrics {
     }
 
     private static String role(Group group) {
-        return group.stack().protocol().equals("ring") ? "numberer" : "leader";
+        return group.stack().protocol().equals("ring") ? "sequencer" : "leader";
     }
 
     /** The value of a counter; 0 if there is none of this name. */

@@ -164,7 +164,7 @@ final class MemoryHandlers {
     private static NumberType<?> type(String name) {
         NumberType<?> type = TYPES.get(name);
         if (type == null) {
-            throw Problem.bad("wrong-value", "no type '" + name + "': it is to be one of " + TYPES.keySet());
+            throw Problem.bad("wrong-value", "unknown type '" + name + "': expected one of " + TYPES.keySet());
         }
         return type;
     }
@@ -172,11 +172,12 @@ final class MemoryHandlers {
     /** A number, as a JSON number or as a string, since some languages lose digits of large numbers. */
     @SuppressWarnings("unchecked")
     private static <T> T value(NumberType<T> type, JsonFields fields, String name) {
-        String text = String.valueOf(fields.any(name).orElseThrow(() -> fields.wrong(name, "is missing: a number")));
+        String text =
+                String.valueOf(fields.any(name).orElseThrow(() -> fields.wrong(name, "is missing: expected a number")));
         try {
             return (T) java.util.Objects.requireNonNull(PARSERS.get(type)).apply(text);
         } catch (NumberFormatException e) {
-            throw fields.wrong(name, "is '" + text + "', which is no " + type);
+            throw fields.wrong(name, "is '" + text + "', which is not a valid " + type);
         }
     }
 }

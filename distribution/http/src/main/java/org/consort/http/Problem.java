@@ -59,7 +59,7 @@ final class Problem extends RuntimeException {
             return Refusals.stopping();
         }
         LOG.error("a request failed", cause);
-        return new Problem(INTERNAL, "failed", "a fault of the server, which its log tells more of: " + cause);
+        return new Problem(INTERNAL, "failed", "internal server error; the server's log has the details: " + cause);
     }
 
     /** Adds a field to the response. */

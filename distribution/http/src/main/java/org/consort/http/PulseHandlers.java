@@ -57,7 +57,7 @@ final class PulseHandlers {
     private static ApiResponse deliveries(ApiRequest request) throws InterruptedException {
         long limit = request.query().number("limit").orElse(100L);
         if (limit < 1 || limit > RecentMessages.MOST) {
-            throw Query.wrong("limit", "is " + limit + ": it is to be from 1 to " + RecentMessages.MOST);
+            throw Query.wrong("limit", "is " + limit + ", but must be from 1 to " + RecentMessages.MOST);
         }
         return ApiResponse.of(Map.of("deliveries", of(request).messages().page((int) limit)));
     }
@@ -71,14 +71,14 @@ final class PulseHandlers {
             throw new Problem(
                             Problem.UNAVAILABLE,
                             "busy",
-                            "as many event streams as this node serves are open: close another page, or raise 'streams.limit' in org.consort.http.cfg")
+                            "too many event streams are open on this node: close another page, or raise 'streams.limit' in org.consort.http.cfg")
                     .later();
         }
         return ApiResponse.of((StreamedBody) response -> {
             try {
                 write(pulse, response);
             } catch (IOException e) {
-                LOG.debug("group={} a reader of the pulse has gone", pulse.name(), e);
+                LOG.debug("group={} a pulse stream client disconnected", pulse.name(), e);
             } catch (InterruptedException e) {
                 // The server is stopping, and so does the stream.
                 Thread.currentThread().interrupt();

@@ -29,7 +29,7 @@ final class Query {
                 throw JsonFields.unknown("parameter", name, NameSuggestions.to(name, known));
             }
             if (values.put(name, decode(at < 0 ? "" : pair.substring(at + 1))) != null) {
-                throw wrong(name, "comes twice");
+                throw wrong(name, "is given more than once");
             }
         }
     }
@@ -47,7 +47,7 @@ final class Query {
             try {
                 return Long.parseLong(text);
             } catch (NumberFormatException e) {
-                throw wrong(name, "is '" + text + "': it is to be a whole number");
+                throw wrong(name, "is '" + text + "', but must be an integer");
             }
         });
     }
@@ -73,7 +73,7 @@ final class Query {
             int high = i + 2 < given.length ? Character.digit(given[i + 1], HEX) : -1;
             int low = i + 2 < given.length ? Character.digit(given[i + 2], HEX) : -1;
             if (high < 0 || low < 0) {
-                throw Problem.bad("wrong-address", "'%' begins a byte of two hexadecimal digits, as in %20");
+                throw Problem.bad("wrong-address", "'%' must be followed by two hexadecimal digits, as in %20");
             }
             out.write(HEX * high + low);
             i += 2;

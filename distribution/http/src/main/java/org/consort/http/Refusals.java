@@ -9,7 +9,7 @@ final class Refusals {
 
     /** The request was certainly not carried out. */
     static Problem rejected(Outcome.Reason reason, String detail) {
-        Problem problem = new Problem(status(reason), "rejected", "surely not done: " + detail)
+        Problem problem = new Problem(status(reason), "rejected", "not executed: " + detail)
                 .with("outcome", "rejected")
                 .with("reason", reason);
         return status(reason) == Problem.UNAVAILABLE ? problem.later() : problem;
@@ -18,14 +18,14 @@ final class Refusals {
     /** A model has refused the request: nothing has changed. */
     static Problem refused(String reason, String detail) {
         int status = reason.startsWith("NO_SUCH") ? Problem.NOT_FOUND : Problem.CONFLICT;
-        return new Problem(status, "refused", "nothing has changed: " + detail)
+        return new Problem(status, "refused", "nothing was changed: " + detail)
                 .with("outcome", "rejected")
                 .with("reason", reason);
     }
 
     /** The request may have been carried out, or may still be. */
     static Problem unknown(String detail) {
-        return new Problem(Problem.UNKNOWN, "unknown", "it may be done, or yet be done: " + detail)
+        return new Problem(Problem.UNKNOWN, "unknown", "the request may have been executed, or may still be: " + detail)
                 .with("outcome", "unknown");
     }
 
@@ -34,14 +34,14 @@ final class Refusals {
         return new Problem(
                         Problem.UNAVAILABLE,
                         "stopping",
-                        "surely not done: this node is stopping. Ask another one, or try again when it is back")
+                        "not executed: this node is stopping. Use another node, or try again after it has restarted")
                 .header("Connection", "close")
                 .later();
     }
 
     /** The group has not answered within the time limit of the request. */
     static Problem late(ApiRequest request) {
-        return unknown("no answer in time; the group is " + request.group().state() + ". "
+        return unknown("timed out; the group is " + request.group().state() + ". "
                 + request.group().stateDetail());
     }
 

@@ -61,11 +61,13 @@ final class Routes {
             String nearest = NameSuggestions.to(
                             path, all.stream().map(Route::path).toList())
                     .get(0);
-            throw new Problem(Problem.NOT_FOUND, "no-such-path", "nothing at " + path + "; nearest known: " + nearest)
+            throw new Problem(
+                            Problem.NOT_FOUND, "no-such-path", "no resource at " + path + "; closest match: " + nearest)
                     .with("nearest", nearest);
         }
         String allowed = String.join(", ", methods);
-        throw new Problem(Problem.METHOD_NOT_ALLOWED, "no-such-method", path + " knows " + allowed + ", not " + method)
+        throw new Problem(
+                        Problem.METHOD_NOT_ALLOWED, "no-such-method", path + " supports " + allowed + ", not " + method)
                 .header("Allow", allowed);
     }
 }

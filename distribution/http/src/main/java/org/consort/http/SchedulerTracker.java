@@ -28,10 +28,9 @@ final class SchedulerTracker {
             throw new Problem(
                     Problem.NOT_FOUND,
                     "no-scheduler",
-                    "this node has no job scheduler for group '" + group + "': a file etc/org.consort.scheduler-"
-                            + group
-                            + ".cfg with 'group = " + group
-                            + "' makes one ('slots = 0' if no job is to run here), open while the node is in the group");
+                    "this node has no job scheduler for group '" + group
+                            + "': to add one, create etc/org.consort.scheduler-" + group + ".cfg with 'group = " + group
+                            + "' (and 'slots = 0' to run no jobs here). It is available while the node is in the group");
         }
         return found;
     }

@@ -65,7 +65,7 @@ final class TokenFile {
             next = new Content(version, parse(file));
         } catch (IllegalArgumentException e) {
             if (!last.tokens().isEmpty()) {
-                LOG.error("{}. No token is accepted until that is corrected", e.getMessage());
+                LOG.error("{}. No token is accepted until this is fixed", e.getMessage());
             }
             next = new Content("", List.of());
         }
@@ -99,7 +99,7 @@ final class TokenFile {
             }
         }
         if (tokens.isEmpty()) {
-            throw refused(file, "has no line NAME = TOKEN");
+            throw refused(file, "has no NAME = TOKEN line");
         }
         return tokens;
     }
@@ -110,8 +110,8 @@ final class TokenFile {
         if (at < 1 || token.length() < LEAST_CHARACTERS) {
             throw refused(
                     file,
-                    "has a line " + number + " that is not NAME = TOKEN with a token of " + LEAST_CHARACTERS
-                            + " characters at least: 'openssl rand -hex 32' makes one");
+                    "is invalid in line " + number + ": expected NAME = TOKEN with a token of at least "
+                            + LEAST_CHARACTERS + " characters. 'openssl rand -hex 32' generates one");
         }
         return new Token(client(line.substring(0, at).trim(), file, number), digest(token));
     }
@@ -125,7 +125,8 @@ final class TokenFile {
         return Role.of(role)
                 .map(one -> new Client(name.substring(0, colon).trim(), one))
                 .orElseThrow(() -> refused(
-                        file, "has in line " + number + " the role '" + role + "': use one of " + Role.labels()));
+                        file,
+                        "has the unknown role '" + role + "' in line " + number + ": use one of " + Role.labels()));
     }
 
     /**
@@ -170,6 +171,6 @@ final class TokenFile {
     }
 
     private static IllegalArgumentException refused(Path file, String why) {
-        return new IllegalArgumentException("org.consort.http: the file of credentials " + file + " " + why);
+        return new IllegalArgumentException("org.consort.http: the credentials file " + file + " " + why);
     }
 }

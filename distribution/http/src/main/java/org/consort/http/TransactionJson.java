@@ -53,14 +53,14 @@ final class TransactionJson {
             default ->
                 throw step.wrong(
                         "do",
-                        "is '" + verb + "'; nearest known: '"
+                        "has the unknown value '" + verb + "'; closest match: '"
                                 + NameSuggestions.to(verb, VERBS).get(0) + "'");
         }
     }
 
     static Key key(JsonFields fields) {
         if (fields.has("key") == fields.has("keyBase64")) {
-            throw fields.wrong("key", "or 'keyBase64' has to be there, and not both");
+            throw fields.wrong("key", "or 'keyBase64' is required, but not both");
         }
         return fields.textIf("key").map(Key::of).orElseGet(() -> Key.of(fields.decoded("keyBase64")));
     }
@@ -69,6 +69,6 @@ final class TransactionJson {
     static LockHandle grant(long lock, String token) {
         Optional<Receipt> read = GroupJson.readReceipt(token);
         return new LockHandle(
-                lock, read.orElseThrow(() -> Query.wrong("token", "is '" + token + "': it is to be EPOCH:INDEX")));
+                lock, read.orElseThrow(() -> Query.wrong("token", "is '" + token + "', but must be EPOCH:INDEX")));
     }
 }

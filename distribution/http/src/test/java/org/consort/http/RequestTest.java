@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Errors in a request are reported with the name of the invalid part and the nearest known name. */
+/** Errors in a request are reported with the name of the invalid part and the closest match name. */
 class RequestTest {
 
     private final Routes routes =
@@ -37,9 +37,9 @@ class RequestTest {
 
     @Test
     void a_wrong_path_or_method_is_answered_with_a_known_one() {
-        assertSays("nearest known: /v1/groups", () -> routes.find("GET", "/v1/group"));
-        assertSays("knows GET, not DELETE", () -> routes.find("DELETE", "/v1/groups"));
-        assertSays("nothing at", () -> routes.find("GET", "/v1/groups//view"));
+        assertSays("closest match: /v1/groups", () -> routes.find("GET", "/v1/group"));
+        assertSays("supports GET, not DELETE", () -> routes.find("DELETE", "/v1/groups"));
+        assertSays("no resource at", () -> routes.find("GET", "/v1/groups//view"));
     }
 
     @Test
@@ -52,17 +52,18 @@ class RequestTest {
 
     @Test
     void a_wrong_parameter_is_named() {
-        assertSays("nearest known: 'limit'", () -> new Query("limt=1", List.of("from", "limit")));
-        assertSays("comes twice", () -> new Query("a=1&a=2", List.of("a")));
-        assertSays("whole number", () -> new Query("a=x", List.of("a")).number("a"));
+        assertSays("closest match: 'limit'", () -> new Query("limt=1", List.of("from", "limit")));
+        assertSays("is given more than once", () -> new Query("a=1&a=2", List.of("a")));
+        assertSays("must be an integer", () -> new Query("a=x", List.of("a")).number("a"));
         assertSays("hexadecimal", () -> new Query("a=%2", List.of("a")));
     }
 
     @Test
     void a_wrong_field_is_named() {
-        assertSays("nearest known: 'text'", () -> new JsonFields("", json("{\"txet\":1}"), List.of("text", "base64")));
+        assertSays("closest match: 'text'", () -> new JsonFields("", json("{\"txet\":1}"), List.of("text", "base64")));
         assertSays(
-                "'text' is to be a text", () -> new JsonFields("", json("{\"text\":1}"), List.of("text")).text("text"));
+                "'text' must be a string",
+                () -> new JsonFields("", json("{\"text\":1}"), List.of("text")).text("text"));
         assertSays("is missing", () -> new JsonFields("", json("{}"), List.of("text")).text("text"));
         assertSays(
                 "'steps[1].d'",

@@ -81,9 +81,9 @@ final class BundleFolder {
         boolean isOther = version(one).compareTo(version(other)) < 0;
         Path older = isOther ? one : other;
         Path newer = isOther ? other : one;
-        System.out.println(
-                "consort: " + older + " is ignored, since " + newer
-                        + " is not older: delete the one that you do not want. 'consort upgrade' replaces all files of another version");
+        System.out.println("consort: ignoring " + older + ", because " + newer
+                + " has the same or a newer version: delete the one that you do not need."
+                + " 'consort upgrade' replaces all files of another version");
         return newer;
     }
 
@@ -120,7 +120,8 @@ final class BundleFolder {
 
     private static List<Path> list(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
-            throw new IOException("no folder " + folder + ": the distribution is not complete; unpack it again");
+            throw new IOException(
+                    "the folder " + folder + " is missing: the distribution is incomplete; unpack it again");
         }
         try (Stream<Path> files = Files.list(folder)) {
             return files.sorted().toList();

@@ -78,15 +78,15 @@ final class Client {
     private void tellThatItWaits() {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(ANSWER_SECONDS));
         if (!answered) {
-            System.err.println("consort: no answer yet. If 'consort status' gets none either, the container is stopped"
-                    + " (SIGSTOP), overloaded, or hangs");
+            System.err.println(
+                    "consort: no answer yet. If 'consort status' gets no answer either, the container is suspended (SIGSTOP), overloaded, or hung");
         }
     }
 
     private static void giveUp(long seconds) {
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(seconds));
-        System.err.println("consort: the container runs, but gives no answer within " + seconds
-                + " s: it is stopped (SIGSTOP), overloaded, or hangs; 'consort stop --force' ends it in any case");
+        System.err.println("consort: the container is running, but did not answer within " + seconds
+                + " s: it is suspended (SIGSTOP), overloaded, or hung; 'consort stop --force' kills it");
         Runtime.getRuntime().halt(Main.UNHEALTHY);
     }
 
@@ -114,7 +114,7 @@ final class Client {
             channel.close();
             throw new IOException(
                     "no container answers at " + socket + " (" + e.getMessage()
-                            + "): 'bin/consort start' starts one; for another home, say --home DIR",
+                            + "): start one with 'bin/consort start', or select another home with --home DIR",
                     e);
         }
     }
@@ -164,7 +164,7 @@ final class Client {
                 type = in.readUnsignedByte();
                 answered = true;
             } catch (EOFException e) {
-                throw new IOException("the container closed the connection before the command ended", e);
+                throw new IOException("the container closed the connection before the command finished", e);
             }
             int length = in.readInt();
             if (length < 0 || length > FRAME_LIMIT) {

@@ -63,7 +63,7 @@ final class Container {
                     + (e.getCause() == null ? "" : ": " + e.getCause().getMessage());
             throw new IllegalStateException(
                     "cannot open the bundle cache in " + home.folder().resolve("cache") + ": " + why
-                            + ". If another container runs in this home, stop it or choose another with --home",
+                            + ". If another container is running in this home, stop it or choose another home with --home",
                     e);
         }
     }
@@ -86,8 +86,8 @@ final class Container {
             new BundleFolder(home.bundles(), framework.getBundleContext()).synchronize(level);
         } catch (BundleException e) {
             throw new IllegalStateException(
-                    "cannot install the bundles of " + home.bundles() + ": " + e.getMessage()
-                            + ". Each may be there once; unpack the distribution anew if you have not changed it",
+                    "cannot install the bundles in " + home.bundles() + ": " + e.getMessage()
+                            + ". Each bundle may be present only once; if you have not changed the distribution, unpack it again",
                     e);
         }
     }

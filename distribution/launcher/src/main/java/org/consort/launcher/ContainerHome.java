@@ -62,8 +62,8 @@ record ContainerHome(Path base, Path folder) {
         settings.put("felix.webconsole.security.providers", "consort");
         Path path = etc().resolve("container.properties");
         if (!Files.isReadable(path)) {
-            throw new IOException("no readable " + path
-                    + ": is this the home of a container? 'bin/consort start --home " + "DIR' makes one");
+            throw new IOException("cannot read " + path
+                    + ": is this the home of a container? 'bin/consort start --home DIR' creates one");
         }
         Properties file = TextFile.properties(path);
         file.stringPropertyNames().forEach(name -> settings.put(name, expand(file.getProperty(name))));

@@ -58,7 +58,7 @@ final class DeferredBundles implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            throw new IllegalStateException("the bundles that start late can't be read: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot read the deferred bundles: " + e.getMessage(), e);
         }
     }
 }

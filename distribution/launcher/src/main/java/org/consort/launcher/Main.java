@@ -39,7 +39,7 @@ public final class Main {
                 case "status" ->
                     new Client(home.socket()).run("consort:status " + String.join(" ", rest), Client.ANSWER_SECONDS);
                 case "await" -> new StartupWait(home, Long.parseLong(rest.get(0)), Long.parseLong(rest.get(1))).await();
-                default -> throw new IllegalArgumentException("unknown verb '" + verb + "'");
+                default -> throw new IllegalArgumentException("unknown command '" + verb + "'");
             };
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
             System.err.println("consort: " + e.getMessage());

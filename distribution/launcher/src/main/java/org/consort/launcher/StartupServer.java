@@ -28,7 +28,7 @@ final class StartupServer implements Closeable {
     private static final long LOOK_MILLIS = 1000;
 
     private static final String WHY =
-            "the node is starting: its HTTP server opens when its groups have formed; 'consort status' tells how far it is";
+            "the node is starting: its HTTP server opens when its groups have formed; 'consort status' shows the progress";
 
     private final Path configuration;
     private final Thread thread = new Thread(this::serveAll, "consort-startup-server");
@@ -68,7 +68,7 @@ final class StartupServer implements Closeable {
                 key.channel().close();
             }
         } catch (IOException | IllegalArgumentException e) {
-            System.err.println("consort: no answers by HTTP while it starts: " + configuration + ": " + e);
+            System.err.println("consort: cannot answer HTTP requests during startup: " + configuration + ": " + e);
         }
     }
 

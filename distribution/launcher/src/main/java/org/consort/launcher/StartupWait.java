@@ -23,13 +23,13 @@ final class StartupWait {
     int await() throws IOException {
         while (!Files.exists(home.socket()) && remainingSeconds() > 0) {
             if (ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty()) {
-                throw new IOException("the container ended while it started");
+                throw new IOException("the container exited during startup");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
         if (!Files.exists(home.socket())) {
-            throw new IOException(
-                    "it is still starting; 'consort status --home " + home.folder() + "' tells how far it is");
+            throw new IOException("the container is still starting; 'consort status --home " + home.folder()
+                    + "' shows the progress");
         }
         long wait = Math.max(1, remainingSeconds());
         return new Client(home.socket()).run("consort:status --wait " + wait, wait + Client.ANSWER_SECONDS);

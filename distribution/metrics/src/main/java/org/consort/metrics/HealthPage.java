@@ -44,7 +44,7 @@ final class HealthPage extends HttpServlet {
                     response,
                     HttpServletResponse.SC_NOT_FOUND,
                     "unknown",
-                    List.of("ask for /health/live, /health/ready or /health/healthy"));
+                    List.of("use /health/live, /health/ready or /health/healthy"));
             return;
         }
         List<String> faults = faults(probe.get());

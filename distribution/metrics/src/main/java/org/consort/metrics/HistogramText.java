@@ -29,7 +29,7 @@ final class HistogramText {
         double perSecond = switch (step.substring(Math.max(0, unit))) {
             case "us" -> 1e6;
             case "ms" -> 1e3;
-            default -> throw new IllegalArgumentException("no step of a histogram: '" + step + "'");
+            default -> throw new IllegalArgumentException("invalid histogram bucket: '" + step + "'");
         };
         return Long.parseLong(step.substring(1, unit)) / perSecond;
     }

@@ -29,133 +29,138 @@ final class MetricCatalogue {
             gauge(
                     "consort_group_view_number",
                     "view.number",
-                    "Number of the view that was installed last; equal at all members that are in contact."),
-            gauge("consort_group_members", "view.members", "Members of that view."),
-            gauge("consort_group_epoch", "epoch", "Epoch of the log: grows with each change of the stack."),
+                    "Number of the current view. It is the same on all connected members."),
+            gauge("consort_group_members", "view.members", "Number of members in the current view."),
+            gauge("consort_group_epoch", "epoch", "Current epoch of the log. It increases with each stack change."),
             gauge(
                     "consort_group_primary",
                     "primary",
-                    "1 if this node is in the group and the group can go on here, else 0."),
-            gauge("consort_group_leader", "leads", "1 if this node decides the order of messages, else 0."),
+                    "1 if this node is in the group and the group can make progress here, 0 otherwise."),
+            gauge("consort_group_leader", "leads", "1 if this node is the leader or sequencer, 0 otherwise."),
             counter(
                     "consort_group_leader_changes",
                     "leader.changes",
-                    "How often another member than before was seen to decide the order, looked at once a second."),
-            counter("consort_group_rejoins", "lives.ended", "How often this node fell out of the group and came back."),
+                    "Number of leader or sequencer changes seen, sampled once per second."),
+            counter(
+                    "consort_group_rejoins",
+                    "lives.ended",
+                    "Number of times this node lost its membership and rejoined."),
             counter(
                     "consort_group_ejections",
                     "ejections",
-                    "Members that were sent away since their state could not be trusted."),
-            counter("consort_group_forced", "forced", "How often the group was forced to go on by an operator."),
+                    "Number of members ejected because their state could not be trusted."),
+            counter("consort_group_forced", "forced", "Number of times an operator forced the group to continue."),
             counter(
                     "consort_group_divergences",
                     "divergences",
-                    "How often this node had ordered what the group had not, and gave way."),
+                    "Number of times this node diverged from the group and yielded."),
             counter(
                     "consort_group_suspicions",
                     "suspicions",
-                    "How often this node took another for gone since it was silent."),
+                    "Number of times this node suspected another member because it was silent."),
             counter(
                     "consort_group_pauses",
                     "pauses.own",
-                    "How often this process stood still: garbage collection, swapping, a stopped or starved machine."),
+                    "Number of times this process paused, for example for garbage collection, swapping, or a suspended or overloaded machine."),
             counter(
                             "consort_group_blocked_seconds",
                             "blocked.ms",
-                            "For how long this node was in the group and the group could not go on.")
+                            "Total time that the group was blocked while this node was a member.")
                     .ofMillis(),
             gauge(
                             "consort_group_thread_silent_seconds",
                             "thread.silent.ms",
-                            "Since when the group's thread has done nothing.")
+                            "Time since the group's thread was last active.")
                     .ofMillis(),
             histogram(
                     "consort_delivery_latency_seconds",
                     "delivery.latency",
-                    "From a submission at this node to its delivery here; of each block of messages, the one that waited longest."),
+                    "Time from submission to delivery on this node, for the message in each block that waited longest."),
             gauge(
                             "consort_delivery_gap_seconds",
                             "inbox.waits.ms",
-                            "How long the oldest submission without an outcome has waited by now.")
+                            "Age of the oldest submission that has no outcome yet.")
                     .ofMillis(),
-            counter("consort_delivered_messages", "entries", "Messages delivered here."),
-            counter("consort_delivered_blocks", "blocks", "Blocks of messages delivered here."),
-            counter("consort_delivered_bytes", "bytes", "Bytes delivered here."),
+            counter("consort_delivered_messages", "entries", "Messages delivered on this node."),
+            counter("consort_delivered_blocks", "blocks", "Blocks of messages delivered on this node."),
+            counter("consort_delivered_bytes", "bytes", "Bytes delivered on this node."),
             counter(
                     "consort_stack_changes",
                     "stack.changes",
-                    "How often the group went on with another protocol, transport or security level."),
+                    "Number of changes of protocol, transport or security level."),
             histogram(
                     "consort_stack_pause_seconds",
                     "stack.pause",
-                    "For how long a change of the stack held deliveries up here."),
-            gauge("consort_inbox_messages", "inbox.entries", "Submissions that wait for the group's thread."),
-            gauge("consort_inbox_bytes", "inbox.bytes", "Memory of submissions that are not delivered yet."),
+                    "Time that a stack change paused deliveries on this node."),
+            gauge("consort_inbox_messages", "inbox.entries", "Submissions waiting for the group's thread."),
+            gauge("consort_inbox_bytes", "inbox.bytes", "Memory used by submissions that have not been delivered yet."),
             counter(
                     "consort_inbox_refusals",
                     "inbox.busy",
-                    "Submissions answered with BUSY since this node last joined."),
-            gauge("consort_window_bytes", "protocol.window.bytes", "Bytes that this node may have under way."),
+                    "Submissions rejected with BUSY since this node last joined."),
+            gauge("consort_window_bytes", "protocol.window.bytes", "Maximum bytes that this node may have in flight."),
             gauge(
                     "consort_credits_bytes",
                     "protocol.credits.bytes",
-                    "Bytes that this node may put under way now, before it has to wait for the group."),
+                    "Bytes that this node may still send before it must wait for the group."),
             counter(
                     "consort_resent_blocks",
                     "protocol.resent.blocks",
-                    "Blocks that this node had to send once more since the view, or the leader's term, began."),
-            gauge("consort_callbacks_waiting", "callbacks.queued", "Tasks that wait for the application's callbacks."),
-            gauge("consort_callbacks_bytes", "callbacks.bytes", "Memory that they hold."),
+                    "Blocks that this node retransmitted in the current view or leader term."),
+            gauge("consort_callbacks_waiting", "callbacks.queued", "Application callbacks waiting to run."),
+            gauge("consort_callbacks_bytes", "callbacks.bytes", "Memory used by waiting callbacks."),
             counter(
                     "consort_callbacks_lags",
                     "slow.notices",
-                    "How often the group was asked to wait for this node's callbacks."),
-            histogram(
-                    "consort_storage_fsync_seconds", "storage.fsync", "How long the disk took to make records stable."),
+                    "Number of times the group was asked to wait for this node's callbacks."),
+            histogram("consort_storage_fsync_seconds", "storage.fsync", "Time taken to sync log records to disk."),
+            gauge("consort_storage_log_bytes", "storage.log.bytes", "Size of the log on disk since the last snapshot."),
             gauge(
-                    "consort_storage_log_bytes",
-                    "storage.log.bytes",
-                    "Length of the log on disk since the last snapshot."),
-            gauge("consort_storage_waiting_bytes", "storage.waiting.bytes", "Bytes of it that are not stable yet."),
-            gauge("consort_storage_failing", "storage.fails", "1 if the disk fails, else 0."),
+                    "consort_storage_waiting_bytes",
+                    "storage.waiting.bytes",
+                    "Bytes of the log that have not been synced to disk yet."),
+            gauge("consort_storage_failing", "storage.fails", "1 if the disk is failing, 0 otherwise."),
             counter(
                     "consort_state_transfer_sent_bytes",
                     "transfer.sent.bytes",
-                    "Bytes of the group's state sent to nodes that join."),
+                    "Bytes of group state sent to joining nodes."),
             counter(
                     "consort_state_transfer_received_bytes",
                     "transfer.received.bytes",
-                    "Bytes of the group's state received."),
-            counter("consort_bad_frames", "frames.bad", "Frames of members that made no sense."),
+                    "Bytes of group state received."),
+            counter("consort_bad_frames", "frames.bad", "Malformed frames received from members."),
             counter(
                     "consort_forged_frames",
                     "frames.forged",
-                    "Frames and crash reports of protected groups that their sender had not sealed."));
+                    "Frames and crash reports of protected groups that failed authentication."));
 
     private static final List<Metric> OF_TRANSPORTS = List.of(
             counter("consort_transport_received_frames", "frames.in", "Frames received."),
             counter("consort_transport_received_bytes", "bytes.in", "Bytes received."),
             counter("consort_transport_sent_frames", "frames.out", "Frames sent."),
             counter("consort_transport_sent_bytes", "bytes.out", "Bytes sent."),
-            counter("consort_transport_busy_offers", "offers.busy", "Frames that a full link did not take."),
-            counter("consort_transport_broken_links", "links.broken", "Links that broke."),
-            counter("consort_transport_crash_evidence", "evidence", "Deaths of members that were proven."),
-            counter("consort_transport_crash_reports", "reports", "Deaths of members that another process reported."),
-            counter("consort_transport_bad_frames", "frames.bad", "Frames that made no sense, whoever sent them."),
-            counter("consort_transport_bad_handshakes", "handshakes.bad", "Connections that did not say who they are."),
+            counter("consort_transport_busy_offers", "offers.busy", "Frames not sent because a link's queue was full."),
+            counter("consort_transport_broken_links", "links.broken", "Number of broken links."),
+            counter("consort_transport_crash_evidence", "evidence", "Member crashes that the transport detected."),
+            counter("consort_transport_crash_reports", "reports", "Member crashes that another process reported."),
+            counter("consort_transport_bad_frames", "frames.bad", "Malformed frames received from any sender."),
+            counter(
+                    "consort_transport_bad_handshakes",
+                    "handshakes.bad",
+                    "Connections that did not identify themselves."),
             counter(
                     "consort_transport_refused_handshakes",
                     "handshakes.refused",
-                    "Connections for a group or member that is not here."),
+                    "Connections for a group or member that is not on this node."),
             counter(
                     "consort_transport_denied_handshakes",
                     "handshakes.denied",
-                    "Connections refused for security: a wrong secret or certificate, or none."),
+                    "Connections refused because of a wrong or missing secret or certificate."),
             counter(
                     "consort_transport_retransmissions",
                     "retransmits.sent",
-                    "Messages sent once more since the network lost them; of Aeron only."),
-            gauge("consort_transport_memory_bytes", "memory.direct.bytes", "Memory of network buffers."));
+                    "Messages retransmitted because the network lost them (Aeron only)."),
+            gauge("consort_transport_memory_bytes", "memory.direct.bytes", "Memory used by network buffers."));
 
     private MetricCatalogue() {}
 
@@ -181,8 +186,7 @@ final class MetricCatalogue {
         all.add(states(groups));
         all.add(CounterSnapshot.builder()
                 .name("consort_http_denied_requests")
-                .help(
-                        "HTTP requests that were denied access: no valid token, too few rights, or the page of another server.")
+                .help("HTTP requests denied because of an invalid token, an insufficient role, or a foreign origin.")
                 .dataPoint(CounterDataPointSnapshot.builder()
                         .value(node.denials().stream()
                                 .mapToLong(LongSupplier::getAsLong)
@@ -198,7 +202,7 @@ final class MetricCatalogue {
      */
     private static MetricSnapshot stacks(List<StatisticsSample> groups) {
         InfoSnapshot.Builder info =
-                InfoSnapshot.builder().name("consort_group_stack").help("What the group runs on.");
+                InfoSnapshot.builder().name("consort_group_stack").help("The group's current stack.");
         groups.forEach(group -> info.dataPoint(InfoDataPointSnapshot.builder()
                 .labels(Labels.of(
                         "group", group.name(),
@@ -212,7 +216,7 @@ final class MetricCatalogue {
     private static MetricSnapshot states(List<StatisticsSample> groups) {
         GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
                 .name("consort_group_state")
-                .help("1 for the state that this node is in, 0 for the others.");
+                .help("1 for this node's current state, 0 for the other states.");
         for (StatisticsSample group : groups) {
             for (Group.State state : Group.State.values()) {
                 String name = state.name().toLowerCase(Locale.ROOT);

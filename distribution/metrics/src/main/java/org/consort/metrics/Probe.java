@@ -20,8 +20,8 @@ enum Probe {
             for (Group group : node.groups()) {
                 long silent = Long.parseLong(group.statistics().getOrDefault("thread.silent.ms", "0"));
                 if (silent > node.timeoutMillis()) {
-                    faults.add(
-                            "the thread of group '" + group.name() + "' has done nothing for " + silent / 1000 + " s");
+                    faults.add("the thread of group '" + group.name() + "' has been unresponsive for " + silent / 1000
+                            + " s");
                 }
             }
         }
@@ -52,7 +52,7 @@ enum Probe {
             for (Group group : node.groups()) {
                 Map<String, String> told = group.statistics();
                 if (!told.getOrDefault("storage.trouble", "").isEmpty()) {
-                    faults.add("the disk of group '" + group.name() + "' fails");
+                    faults.add("the disk of group '" + group.name() + "' is failing");
                 } else if (group.state() == Group.State.ACTIVE
                         && !group.stateDetail().isEmpty()) {
                     faults.add("group '" + group.name() + "' is ACTIVE with a warning");

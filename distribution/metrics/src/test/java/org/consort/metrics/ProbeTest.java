@@ -70,7 +70,7 @@ class ProbeTest {
         CompletableFuture<?> change = control.submit(Change.of("stick", ""));
         try {
             assertTrue(await(stuck));
-            AWAIT.until("it is told", () -> faults(Probe.LIVE).toString().contains("has done nothing for"));
+            AWAIT.until("it is told", () -> faults(Probe.LIVE).toString().contains("has been unresponsive for"));
             assertEquals(List.of(), faults(Probe.READY));
             assertEquals(Result.Status.CRITICAL, check(Probe.LIVE));
         } finally {

@@ -47,7 +47,7 @@ final class Arguments {
         }
         // The client repeats the command itself.
         if (has(WATCH) && !words.isEmpty() && !LOOKING.contains(words.get(0))) {
-            throw wrong(WATCH + " goes with what only looks, not with '" + words.get(0) + "'");
+            throw wrong(WATCH + " works only with read-only commands, not with '" + words.get(0) + "'");
         }
     }
 
@@ -73,15 +73,16 @@ final class Arguments {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw wrong(name + " wants a whole number, not '" + value + "'");
+            throw wrong(name + " must be an integer, not '" + value + "'");
         }
-        throw wrong(name + " wants a whole number from 0, not '" + value + "'");
+        throw wrong(name + " must be a non-negative integer, not '" + value + "'");
     }
 
     /** Returns the words that are not options, of which at most this many are allowed. */
     List<String> words(int most) {
         if (words.size() > most) {
-            throw wrong("too many words: '" + words.get(most) + "'; words with blanks between them need quotes");
+            throw wrong("unexpected argument '" + words.get(most)
+                    + "'; put quotes around an argument that contains spaces");
         }
         return words;
     }
@@ -92,7 +93,7 @@ final class Arguments {
 
     private String value(String option, Object[] given, int at) {
         if (at >= given.length) {
-            throw wrong(option + " wants a value");
+            throw wrong(option + " requires a value");
         }
         return String.valueOf(given[at]);
     }

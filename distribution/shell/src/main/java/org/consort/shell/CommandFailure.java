@@ -42,7 +42,7 @@ final class CommandFailure extends RuntimeException {
     String text() {
         return option.isEmpty()
                 ? text
-                : text + ". Nothing was done: say it again with " + option + " if that is wanted";
+                : text + ". Nothing was changed: repeat the command with " + option + " to confirm";
     }
 
     /** The option that would confirm the command; empty if there is none. */

@@ -24,24 +24,24 @@ final class CommandHelp {
             JobCommands.USAGE);
 
     static final String OVERVIEW = """
-            group list                        the groups, their state, and why they are in it
+            group list                        the groups, their states, and the reasons for them
             group view|members [GROUP]        the agreed membership
-            group history [GROUP] [--last N]  head and last records of the history of changes
-            submit [GROUP] TEXT               submit a message; words with blanks between them need quotes
-            stack show [GROUP]                what the group runs on: settings and counters
-            stack list                        the protocols, transports and models that this container has
-            stack set [GROUP] PROTOCOL [K=V]  have the group go on with another protocol, other settings of it,
-                                              or over another transport: --transport NAME
+            group history [GROUP] [--last N]  the head and latest records of the change history
+            submit [GROUP] TEXT               submit a message; put quotes around a text that contains spaces
+            stack show [GROUP]                the current stack, with its settings and counters
+            stack list                        the protocols, transports and models installed in this container
+            stack set [GROUP] PROTOCOL [K=V]  switch to another protocol, to other protocol settings,
+                                              or to another transport (--transport NAME)
             db tables|scan TABLE|get TABLE KEY|put TABLE KEY VALUE|locks   the group's database
             memory list|read REGION OFFSET|write REGION OFFSET VALUE   the group's shared memory
-            equilibrium list|propose NAME VALUE|view NAME|freeze NAME   what members agree on outside the log
-            service list                      the group's replicated services, and who carries them
+            equilibrium list|propose NAME VALUE|view NAME|freeze NAME   agreements outside the log
+            service list                      the group's replicated services, and the members that run them
             job submit COMMAND|list|show ID|output ID|cancel ID|history   the group's jobs, if it has a scheduler
-            status                            whether all is well, and what is wrong if not
+            status                            the health of this node, and any problems
             help COMMAND                      all options of a command, with examples
             felix:help                        the commands of the OSGi framework (lb, scr:list, ...)
-            GROUP may be left out where the node is in one group only. All commands know --json. --watch, as the last word, repeats
-            what only looks until a key is pressed. What would lose something asks before, or wants --force.
+            GROUP is optional if the node is in only one group. All commands accept --json. --watch, as the last argument, repeats a
+            read-only command until you press a key. Destructive commands ask for confirmation or require --force.
             """;
 
     static final List<String> EXAMPLES = """

@@ -38,19 +38,18 @@ final class ConfigurationFiles {
             settings.load(new StringReader(text.replaceFirst("^\ufeff", "")));
         } catch (IOException e) {
             return Optional.of(new Problem(
-                    name + " can't be read: " + e
-                            + ". Correct its owner and permissions, then touch it so that it is read again",
+                    name + " can't be read: " + e + ". Correct its owner and permissions, then touch it to reload it",
                     true));
         } catch (IllegalArgumentException e) {
             return Optional.of(new Problem(
-                    name + " can't be read: " + e.getMessage() + " Write a backslash as two of them", true));
+                    name + " can't be read: " + e.getMessage() + " Write each backslash as two backslashes", true));
         }
         if (settings.toString().contains("\ufffd")) {
             return Optional.of(new Problem(name + " has a setting that is not UTF-8: save it as UTF-8", true));
         }
         return pids.contains(file.getName().replaceFirst("\\.cfg$", "").replaceFirst("-", "~"))
                 ? Optional.empty()
-                : Optional.of(
-                        new Problem(name + " is not in force yet: if this lasts, the files in log/ tell why", false));
+                : Optional.of(new Problem(
+                        name + " has not been applied yet: if this persists, see the files in log/", false));
     }
 }

@@ -89,7 +89,7 @@ final class ContainerHealth {
         List<Problems.Problem> found = new ArrayList<>(problems.found());
         if (seen.isEmpty() && found.isEmpty()) {
             found.add(new Problems.Problem(
-                    "in no group yet; groups are configured in etc/org.consort.group-NAME.cfg", false));
+                    "not in any group yet; groups are configured in etc/org.consort.group-NAME.cfg", false));
         }
         wrong = List.copyOf(found);
     }

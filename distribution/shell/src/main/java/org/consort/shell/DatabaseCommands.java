@@ -82,7 +82,7 @@ public final class DatabaseCommands {
             case "scan" -> scan(asked);
             case "locks" -> locks(asked);
             default ->
-                throw asked.arguments.wrong("no verb '" + verb + "'; nearest: "
+                throw asked.arguments.wrong("unknown subcommand '" + verb + "'; closest match: "
                         + NameSuggestions.to(verb, VERBS).get(0));
         };
     }
@@ -155,7 +155,7 @@ public final class DatabaseCommands {
 
         String word(int at) {
             if (words.size() <= at) {
-                throw arguments.wrong("'" + words.get(0) + "' wants more words");
+                throw arguments.wrong("'" + words.get(0) + "' requires more arguments");
             }
             return words.get(at);
         }

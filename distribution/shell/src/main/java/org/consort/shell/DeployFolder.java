@@ -92,7 +92,7 @@ public final class DeployFolder implements ArtifactInstaller {
             names(file, Optional.of(header.name()));
             problems.remove(file);
         } catch (IOException | BundleException | RuntimeException e) {
-            String why = "deploy/" + file + " is not installed: " + reason(e) + "; what ran before still runs";
+            String why = "deploy/" + file + " was not installed: " + reason(e) + "; the running bundles are unchanged";
             problems.put(file, why);
             LOG.error("{}", why);
             LOG.debug("", e);
@@ -115,8 +115,8 @@ public final class DeployFolder implements ArtifactInstaller {
             return;
         }
         if (present.isPresent() && !deployed && present.get().getVersion().compareTo(header.version()) > 0) {
-            throw new IOException("it is version " + header.version() + " of bundle " + header.name() + ", older than "
-                    + present.get().getVersion() + ", which is there");
+            throw new IOException("it is version " + header.version() + " of bundle " + header.name()
+                    + ", older than the installed version " + present.get().getVersion());
         }
         new ResolveCheck(context).resolve(jar, header);
         if (present.isPresent()) {
@@ -181,7 +181,7 @@ public final class DeployFolder implements ArtifactInstaller {
             } else {
                 bundle.get().uninstall();
             }
-            LOG.info("deploy={} gone bundle={} back={}", file, name.get(), original.isPresent());
+            LOG.info("deploy={} removed bundle={} restored={}", file, name.get(), original.isPresent());
         }
     }
 
@@ -217,7 +217,7 @@ public final class DeployFolder implements ArtifactInstaller {
         Optional<String> known = Optional.ofNullable(all.getProperty(file));
         bundle.ifPresentOrElse(name -> all.setProperty(file, name), () -> all.remove(file));
         try (var out = Files.newOutputStream(copies.resolve(INDEX))) {
-            all.store(out, "files of deploy/ and the bundles that they are");
+            all.store(out, "files in deploy/ and their bundles");
         }
         return known;
     }

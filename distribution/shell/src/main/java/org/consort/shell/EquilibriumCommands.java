@@ -80,7 +80,7 @@ public final class EquilibriumCommands {
             }
             default ->
                 throw asked.arguments()
-                        .wrong("no verb '" + verb + "'; nearest: "
+                        .wrong("unknown subcommand '" + verb + "'; closest match: "
                                 + NameSuggestions.to(verb, VERBS).get(0));
         };
     }

@@ -21,7 +21,7 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
 
     String word(int at) {
         if (words.size() <= at) {
-            throw arguments.wrong("'" + words.get(0) + "' wants more words");
+            throw arguments.wrong("'" + words.get(0) + "' requires more arguments");
         }
         return words.get(at);
     }
@@ -31,10 +31,10 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
         Map<String, AgreementInfo> all = equilibrium.agreements();
         AgreementInfo info = all.get(word(1));
         if (info == null) {
-            throw new CommandFailure("no agreement '" + word(1) + "' here; "
+            throw new CommandFailure("no agreement '" + word(1) + "'; "
                     + (all.isEmpty()
                             ? "'consort:equilibrium open NAME KIND' opens one"
-                            : "nearest: "
+                            : "closest match: "
                                     + NameSuggestions.to(word(1), all.keySet()).get(0)));
         }
         return info;
@@ -51,7 +51,7 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
             case "midpoint" -> new Midpoint(epsilon());
             case "average" -> new Average(epsilon());
             default ->
-                throw arguments.wrong("no kind '" + name + "'; nearest: "
+                throw arguments.wrong("unknown kind '" + name + "'; closest match: "
                         + NameSuggestions.to(name, KINDS).get(0));
         };
     }
@@ -64,7 +64,7 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException e) {
-            throw arguments.wrong("'" + text + "' is no number");
+            throw arguments.wrong("'" + text + "' is not a number");
         }
     }
 
@@ -86,7 +86,7 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
         try {
             return Long.decode(text);
         } catch (NumberFormatException e) {
-            throw arguments.wrong("'" + text + "' is no whole number");
+            throw arguments.wrong("'" + text + "' is not an integer");
         }
     }
 
@@ -98,8 +98,7 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
 
     EquilibriumRequest confirmed() {
         if (!arguments.has("--force")) {
-            throw CommandFailure.unless(
-                    "--force", "all that was proposed and frozen for '" + word(1) + "' would be lost");
+            throw CommandFailure.unless("--force", "all proposed and frozen values of '" + word(1) + "' would be lost");
         }
         return this;
     }

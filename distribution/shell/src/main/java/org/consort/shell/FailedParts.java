@@ -81,7 +81,7 @@ public final class FailedParts {
             // At the 2nd look, the 4th, the 8th, and so on; then at every 64th.
             int count = looks.merge(pid, 1, Integer::sum);
             if (count > 1 && (Integer.bitCount(count) == 1 || count % MOST_LOOKS == 0)) {
-                LOG.info("{} starts again; it has failed: {}", pid, why);
+                LOG.info("restarting {} after it failed: {}", pid, why);
                 restart(pid);
             }
         });
@@ -95,7 +95,7 @@ public final class FailedParts {
                 configuration.update(same);
             }
         } catch (IOException | IllegalStateException e) {
-            LOG.warn("{} can't be started again: {}", pid, e.toString());
+            LOG.warn("cannot restart {}: {}", pid, e.toString());
         }
     }
 }

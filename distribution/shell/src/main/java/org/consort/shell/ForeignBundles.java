@@ -60,8 +60,8 @@ final class ForeignBundles {
                 .filter(service -> imports.contains(service.substring(0, service.lastIndexOf('.'))))
                 .findFirst()
                 .map(service -> "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion() + " uses "
-                        + service.substring(0, service.lastIndexOf('.')) + " and offers no service: its class needs"
-                        + " @Component(service = " + service.substring(service.lastIndexOf('.') + 1)
-                        + ".class), and bnd has to see it when the jar is made");
+                        + service.substring(0, service.lastIndexOf('.'))
+                        + " but provides no service: annotate its class with @Component(service = "
+                        + service.substring(service.lastIndexOf('.') + 1) + ".class), and build the jar with bnd");
     }
 }

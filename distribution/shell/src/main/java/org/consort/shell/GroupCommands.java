@@ -74,7 +74,7 @@ public final class GroupCommands {
             case "history" ->
                 StatusTables.history(chosen(words, 1), arguments.number("--last", 20), json, session.getConsole());
             default ->
-                throw arguments.wrong("no verb '" + verb + "'; nearest: "
+                throw arguments.wrong("unknown subcommand '" + verb + "'; closest match: "
                         + NameSuggestions.to(verb, GROUP_VERBS).get(0));
         }
     }
@@ -97,11 +97,12 @@ public final class GroupCommands {
                             acknowledged.receipt().index())
                     .print(session.getConsole(), arguments.has("--json"));
         } else if (outcome instanceof Outcome.Rejected rejected) {
-            throw new CommandFailure("rejected, and surely not ordered: " + rejected.reason() + ". " + rejected.detail()
-                    + ". The group is " + group.state()
-                    + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
+            throw new CommandFailure(
+                    "rejected, not ordered: " + rejected.reason() + ". " + rejected.detail() + ". The group is "
+                            + group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
         } else if (outcome instanceof Outcome.Unknown unknown) {
-            throw new CommandFailure("unknown, it may or may not be ordered: " + unknown.detail());
+            throw new CommandFailure(
+                    "outcome unknown, the message may or may not have been ordered: " + unknown.detail());
         }
     }
 
@@ -121,7 +122,7 @@ public final class GroupCommands {
             return;
         }
         if (!verb.equals("show")) {
-            throw arguments.wrong("no verb '" + verb + "'; nearest: "
+            throw arguments.wrong("unknown subcommand '" + verb + "'; closest match: "
                     + NameSuggestions.to(verb, List.of("show", "set", "list")).get(0));
         }
         Group group = chosen(arguments.words(2), 1);
@@ -150,8 +151,8 @@ public final class GroupCommands {
         }
         session.getConsole()
                 .println(CommandHelp.of(wanted)
-                        .orElseThrow(() -> new CommandFailure(
-                                "no command '" + wanted + "' of Consort's; of all others: felix:help " + wanted)));
+                        .orElseThrow(() -> new CommandFailure("'" + wanted
+                                + "' is not a Consort command; for other commands, try: felix:help " + wanted)));
     }
 
     private Group chosen(List<String> words, int at) {
@@ -163,7 +164,7 @@ public final class GroupCommands {
         try {
             return Delivery.valueOf(level.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw arguments.wrong("no delivery level '" + level + "'");
+            throw arguments.wrong("unknown delivery level '" + level + "'");
         }
     }
 
@@ -171,10 +172,11 @@ public final class GroupCommands {
         try {
             return group.submit(ByteBuffer.wrap(text), level).get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            return new Outcome.Unknown("no answer within " + seconds + " s; the group is " + group.state() + ". "
-                    + group.stateDetail() + ". It may still be ordered: submit it again only if twice does no harm");
+            return new Outcome.Unknown(
+                    "no answer within " + seconds + " s; the group is " + group.state() + ". " + group.stateDetail()
+                            + ". The message may still be ordered: resubmit it only if a duplicate is harmless");
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a submission never fails: " + e.getCause(), e);
+            throw new IllegalStateException("a submission failed unexpectedly: " + e.getCause(), e);
         }
     }
 }

@@ -34,7 +34,7 @@ final class GroupTracker {
         return groups.stream()
                 .filter(group -> group.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure("no group '" + name + "' here; " + offer(name)));
+                .orElseThrow(() -> new CommandFailure("no group '" + name + "' on this node; " + offer(name)));
     }
 
     /**
@@ -44,17 +44,17 @@ final class GroupTracker {
      */
     Group only() {
         if (groups.size() != 1) {
-            throw new CommandFailure(groups.isEmpty() ? none() : "say which group: " + String.join(", ", names()));
+            throw new CommandFailure(groups.isEmpty() ? none() : "specify a group: " + String.join(", ", names()));
         }
         return groups.get(0);
     }
 
     private String offer(String name) {
-        return groups.isEmpty() ? none() : "nearest: " + String.join(", ", NameSuggestions.to(name, names()));
+        return groups.isEmpty() ? none() : "closest match: " + String.join(", ", NameSuggestions.to(name, names()));
     }
 
     private static String none() {
-        return "this container is in no group; 'status' tells why. Groups are configured in etc/org.consort.group-NAME.cfg";
+        return "this container is not in any group; 'status' shows why. Groups are configured in etc/org.consort.group-NAME.cfg";
     }
 
     private Collection<String> names() {

@@ -27,7 +27,7 @@ record JarHeader(String name, Version version, boolean fragment) {
             Manifest manifest = file.getManifest();
             String name = manifest == null ? null : value(manifest, Constants.BUNDLE_SYMBOLICNAME);
             if (manifest == null || name == null) {
-                throw new IOException("it is no OSGi bundle: its manifest has no " + Constants.BUNDLE_SYMBOLICNAME);
+                throw new IOException("it is not an OSGi bundle: its manifest has no " + Constants.BUNDLE_SYMBOLICNAME);
             }
             for (var entry : java.util.Collections.list(file.entries())) {
                 try (var in = file.getInputStream(entry)) {
@@ -40,9 +40,9 @@ record JarHeader(String name, Version version, boolean fragment) {
                     Version.parseVersion(version),
                     value(manifest, Constants.FRAGMENT_HOST) != null);
         } catch (java.util.zip.ZipException e) {
-            throw new IOException("it is no jar, or is cut short: " + e.getMessage(), e);
+            throw new IOException("it is not a jar file, or is truncated: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
-            throw new IOException("its manifest makes no sense: " + e.getMessage(), e);
+            throw new IOException("its manifest is invalid: " + e.getMessage(), e);
         }
     }
 

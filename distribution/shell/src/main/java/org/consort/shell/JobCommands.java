@@ -69,7 +69,7 @@ public final class JobCommands {
                 case "wait" -> asked.await();
                 case "cancel" -> asked.print(List.of(asked.answer(asked.scheduler.cancel(asked.id()))));
                 default ->
-                    throw arguments.wrong("no verb '" + verb + "'; nearest: "
+                    throw arguments.wrong("unknown subcommand '" + verb + "'; closest match: "
                             + NameSuggestions.to(verb, VERBS).get(0));
             }
         } catch (IllegalArgumentException e) {
@@ -80,14 +80,14 @@ public final class JobCommands {
     private Scheduler scheduler(Arguments arguments) {
         if (schedulers.isEmpty()) {
             throw new CommandFailure(
-                    "no scheduler here: etc/org.consort.scheduler-NAME.cfg with 'group = GROUP' makes one, "
-                            + "and it is open while this node is in the group");
+                    "no scheduler on this node: to add one, create etc/org.consort.scheduler-NAME.cfg with 'group = GROUP'."
+                            + " It is available while this node is in the group");
         }
         String only = schedulers.size() == 1 ? schedulers.keySet().iterator().next() : "";
         String group = arguments.option("--group", only);
         Scheduler found = schedulers.get(group);
         if (found == null) {
-            throw new CommandFailure("say which group, --group GROUP: " + String.join(", ", schedulers.keySet()));
+            throw new CommandFailure("specify a group with --group GROUP: " + String.join(", ", schedulers.keySet()));
         }
         return found;
     }
@@ -97,7 +97,7 @@ public final class JobCommands {
 
         String id() {
             if (words.size() != 2) {
-                throw arguments.wrong("'" + words.get(0) + "' wants the id of one job");
+                throw arguments.wrong("'" + words.get(0) + "' requires exactly one job id");
             }
             return words.get(1);
         }
@@ -107,7 +107,8 @@ public final class JobCommands {
             try {
                 print(List.of(answer(scheduler.submit(spec))));
             } catch (CommandFailure e) {
-                String again = "; if in doubt, say it again with --id " + spec.id() + ", and it is done once";
+                String again = "; to retry safely, repeat the command with --id " + spec.id()
+                        + ": the job is submitted only once";
                 throw new CommandFailure(arguments.has("--id") ? e.text() : e.text() + again);
             }
         }
@@ -126,14 +127,14 @@ public final class JobCommands {
 
         void output() throws InterruptedException {
             JobOutput output = answer(scheduler.output(id()))
-                    .orElseThrow(() -> new CommandFailure("nothing is known of what '" + id()
-                            + "' has written: it has not " + "finished and runs elsewhere, or is forgotten"));
+                    .orElseThrow(() -> new CommandFailure("the output of job '" + id()
+                            + "' is not available: the job is still running on another member, or has expired"));
             session.getConsole().print(output.text());
         }
 
         void show() throws InterruptedException {
             Job job = answer(scheduler.job(id()))
-                    .orElseThrow(() -> new CommandFailure("no job '" + id() + "', or none any more"));
+                    .orElseThrow(() -> new CommandFailure("job '" + id() + "' does not exist or has expired"));
             TextTable table = new TextTable("name", "value")
                     .row("id", job.id())
                     .row("state", job.state())

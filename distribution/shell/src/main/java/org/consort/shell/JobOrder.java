@@ -21,7 +21,7 @@ record JobOrder(Arguments arguments) {
         if (words.isEmpty()) {
             throw arguments.wrong("no command to run");
         } else if (arguments.has("--shell") && words.size() > 1) {
-            throw arguments.wrong("--shell wants the whole line in quotes");
+            throw arguments.wrong("--shell requires the whole command line in quotes");
         }
         JobSpec command =
                 arguments.has("--shell") ? JobSpec.shell(words.get(0)) : JobSpec.of(words.toArray(String[]::new));
@@ -54,7 +54,7 @@ record JobOrder(Arguments arguments) {
         for (String pair : arguments.all(option)) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
-                throw arguments.wrong(option + " wants NAME=VALUE, not '" + pair + "'");
+                throw arguments.wrong(option + " must be NAME=VALUE, not '" + pair + "'");
             }
             pairs.put(pair.substring(0, equals), pair.substring(equals + 1));
         }

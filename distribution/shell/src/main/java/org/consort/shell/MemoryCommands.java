@@ -72,7 +72,7 @@ public final class MemoryCommands {
             case "add" -> add(asked, asked.type());
             default ->
                 throw asked.arguments()
-                        .wrong("no verb '" + verb + "'; nearest: "
+                        .wrong("unknown subcommand '" + verb + "'; closest match: "
                                 + NameSuggestions.to(verb, VERBS).get(0));
         };
     }
@@ -128,7 +128,7 @@ public final class MemoryCommands {
         T expected = asked.number(type, asked.arguments().option("--if", ""));
         Reply.Done<T> before = asked.answer(asked.region().compareAndExchange(type, asked.offset(), expected, value));
         if (type.bits(before.value()) != type.bits(expected)) {
-            throw new CommandFailure("it is " + before.value() + ", not " + expected + ": nothing has changed");
+            throw new CommandFailure("the value is " + before.value() + ", not " + expected + ": nothing was changed");
         }
         return new TextTable("index").row(before.receipt().index());
     }

@@ -25,7 +25,7 @@ record MemoryRequest(Arguments arguments, List<String> words, Memory memory) {
 
     String word(int at) {
         if (words.size() <= at) {
-            throw arguments.wrong("'" + words.get(0) + "' wants more words");
+            throw arguments.wrong("'" + words.get(0) + "' requires more arguments");
         }
         return words.get(at);
     }
@@ -49,7 +49,7 @@ record MemoryRequest(Arguments arguments, List<String> words, Memory memory) {
         String name = arguments.option("--type", NumberType.LONG.toString());
         NumberType<?> type = all.get(name);
         if (type == null) {
-            throw arguments.wrong("no type '" + name + "'; nearest: "
+            throw arguments.wrong("unknown type '" + name + "'; closest match: "
                     + NameSuggestions.to(name, all.keySet()).get(0));
         }
         return type;
@@ -61,7 +61,7 @@ record MemoryRequest(Arguments arguments, List<String> words, Memory memory) {
         try {
             return (T) java.util.Objects.requireNonNull(PARSERS.get(type)).apply(text);
         } catch (NumberFormatException e) {
-            throw arguments.wrong("'" + text + "' is no " + type);
+            throw arguments.wrong("'" + text + "' is not a valid " + type);
         }
     }
 

@@ -69,6 +69,8 @@ final class MissingPackages {
             wanted.add(version.group(1) == null ? version.group(2) + " " + version.group(3) : "< " + version.group(1));
         }
         return "package " + name + (wanted.isEmpty() ? "" : " of version " + String.join(" and ", wanted))
-                + (versions.isEmpty() ? ", which no bundle has" : "; there is only " + String.join(", ", versions));
+                + (versions.isEmpty()
+                        ? ", which no bundle exports"
+                        : ", but the available versions are " + String.join(", ", versions));
     }
 }

@@ -52,7 +52,7 @@ final class Modules {
             ServiceReference<?>[] found = context.getAllServiceReferences(service, null);
             return found == null ? new ServiceReference<?>[0] : found;
         } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException("no filter is a valid one", e);
+            throw new IllegalStateException("invalid service filter", e);
         }
     }
 

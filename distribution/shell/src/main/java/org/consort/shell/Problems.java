@@ -115,7 +115,7 @@ public final class Problems {
         deploy.problems().forEach(text -> found.add(new Problem(text, false)));
         unheard(known)
                 .forEach(pid -> found.add(new Problem(
-                        "configuration '" + pid + "' is for nobody; nearest known: "
+                        "configuration '" + pid + "' is not used by any component; closest match: "
                                 + String.join(", ", NameSuggestions.to(pid, known)),
                         true)));
         found.addAll(invalidFiles());
@@ -156,13 +156,13 @@ public final class Problems {
             String factory = each.getFactoryPid();
             if (factory == null && MANY.matcher(each.getPid()).matches()) {
                 found.add(new Problem(
-                        "etc/" + each.getPid() + ".cfg configures nothing: its name must be " + each.getPid()
-                                + "-NAME.cfg",
+                        "etc/" + each.getPid() + ".cfg is ignored: its name must be " + each.getPid() + "-NAME.cfg",
                         true));
             } else if (factory != null && factory.equals(NODE_PID)) {
                 found.add(new Problem(
                         "etc/" + each.getPid().replace('~', '-')
-                                + ".cfg configures nothing: a container is one node, in " + NODE_PID + ".cfg",
+                                + ".cfg is ignored: a container has only one node, which is configured in " + NODE_PID
+                                + ".cfg",
                         true));
             }
         }
@@ -180,7 +180,7 @@ public final class Problems {
                 found.add(new Problem(
                         "group '" + name + "' is not open: "
                                 + why.map(text -> text.replaceFirst("^\\S+ group=\\S+ can't be joined: ", ""))
-                                        .orElse("what it runs on is not there yet"),
+                                        .orElse("its node, transport or protocol is not available yet"),
                         why.isPresent()));
             }
         }
@@ -222,10 +222,10 @@ public final class Problems {
                         || !now.security().equals(security)) {
                     found.add(new Problem(
                             "etc/" + each.getPid().replace('~', '-') + ".cfg can't be written: it has protocol '"
-                                    + protocol + "', transport '" + transport
-                                    + "' and security '" + security + "', but the group runs on '" + now.protocol()
-                                    + "', '" + now.transport() + "' and '" + now.security()
-                                    + "'. If all nodes restart, the group uses the file",
+                                    + protocol + "', transport '" + transport + "' and security '" + security
+                                    + "', but the group runs on '" + now.protocol() + "', '" + now.transport()
+                                    + "' and '" + now.security()
+                                    + "'. If all nodes restart, the group reverts to the settings in the file",
                             true));
                 }
             }
@@ -306,7 +306,7 @@ public final class Problems {
                     .findFirst()
                     .map(context::getService);
         } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException("no filter is a valid one", e);
+            throw new IllegalStateException("invalid service filter", e);
         }
     }
 

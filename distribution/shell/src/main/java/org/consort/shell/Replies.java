@@ -23,17 +23,17 @@ final class Replies {
         try {
             reply = future.get(arguments.number("--wait", SECONDS), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new CommandFailure("unknown, no answer in time: it may be done, or yet be done");
+            throw new CommandFailure("outcome unknown, timed out: the request may have been executed, or may still be");
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a request never fails: " + e.getCause(), e);
+            throw new IllegalStateException("a request failed unexpectedly: " + e.getCause(), e);
         }
         if (reply instanceof Reply.Done<T> done) {
             return done;
         } else if (reply instanceof Reply.Refused<T> no) {
-            throw new CommandFailure("refused, nothing has changed: " + no.reason() + ". " + no.detail());
+            throw new CommandFailure("refused, nothing was changed: " + no.reason() + ". " + no.detail());
         } else if (reply instanceof Reply.Rejected<T> no) {
-            throw new CommandFailure("rejected, and surely not done: " + no.reason() + ". " + no.detail());
+            throw new CommandFailure("rejected, not executed: " + no.reason() + ". " + no.detail());
         }
-        throw new CommandFailure("unknown, it may or may not be done: " + reply);
+        throw new CommandFailure("outcome unknown, the request may or may not have been executed: " + reply);
     }
 }

@@ -46,7 +46,7 @@ public final class ServiceCommands {
         List<String> words = arguments.words(1);
         String verb = words.isEmpty() ? "list" : words.get(0);
         if (!VERBS.contains(verb)) {
-            throw arguments.wrong("no verb '" + verb + "'; nearest: "
+            throw arguments.wrong("unknown subcommand '" + verb + "'; closest match: "
                     + NameSuggestions.to(verb, VERBS).get(0));
         }
         TextTable table = new TextTable("service", "replication", "carriers", "calls", "dissents", "why");

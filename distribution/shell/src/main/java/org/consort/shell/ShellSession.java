@@ -100,7 +100,9 @@ final class ShellSession implements Runnable {
     }
 
     private static int shell(CommandSession session, PrintStream errors, User user) throws IOException {
-        session.getConsole().println("Consort. 'help' lists the commands, 'exit' leaves; the container runs on.");
+        session.getConsole()
+                .println(
+                        "Consort shell. 'help' lists the commands; 'exit' closes the shell and leaves the container running.");
         while (true) {
             String line = user.says("").orElse("exit");
             if (line.strip().equals("exit") || line.strip().equals("quit")) {
@@ -123,11 +125,11 @@ final class ShellSession implements Runnable {
         } catch (CommandFailure e) {
             PrintStream out = e.code() == CommandFailure.NONE ? session.getConsole() : errors;
             out.print(e.text().isEmpty() ? "" : e.text() + System.lineSeparator());
-            return !e.option().isEmpty() && user.says("go on? yes/no> ").equals(Optional.of("yes"))
+            return !e.option().isEmpty() && user.says("continue? yes/no> ").equals(Optional.of("yes"))
                     ? execute(session, line + " " + e.option(), errors, NOBODY)
                     : e.code();
         } catch (CommandNotFoundException e) {
-            errors.println("no command '" + e.getCommand() + "'; 'help' lists them");
+            errors.println("unknown command '" + e.getCommand() + "'; 'help' lists all commands");
             return CommandFailure.FAILED;
         } catch (Exception e) {
             // Any exception of a command is reported to the user, and does not affect the container.

@@ -104,7 +104,7 @@ public final class ShellSocket {
 
     private void serve(SocketChannel client) throws IOException {
         if (clients.size() >= MOST_SESSIONS) {
-            LOG.warn("a shell session was refused: {} are open", MOST_SESSIONS);
+            LOG.warn("refused a shell session: {} are already open", MOST_SESSIONS);
             client.close();
             return;
         }

@@ -20,12 +20,12 @@ final class StackCommand {
                     + " [--security LEVEL] [--wait SECONDS] [--force] [--insist] [--yes] [--json] [--watch]";
 
     private static final String EXPLAINED = """
-            --force is for a group whose protocol can order nothing any more: too many members are gone, or the protocol has a bug.
-            The members that this node reaches say what they hold; the one that holds most goes on with that, on a line of its own;
-            all others rejoin it, those that come back later too, and write what only they had to a divergence file.
-            What only unreachable members had is lost to the group, even if it was acknowledged. If they still run together somewhere,
-            what they order until they meet the others is lost too. Bring them back instead if you can.
-            It is refused while the protocol still orders, unless you say --insist as well.""";
+            --force is for a group whose protocol can no longer order messages, because too many members are gone or the protocol has a bug.
+            Every reachable member reports its log. The member with the longest log continues alone, on a new line.
+            All others rejoin it, including those that return later, and save entries that only they had in a divergence file.
+            Entries that only unreachable members had are lost, even if they were acknowledged. If those members are still running as a group,
+            everything that they order until they reconnect is lost too. Bring them back instead if you can.
+            --force is refused while the protocol still orders messages, unless you add --insist.""";
 
     static final int MOST_WORDS = 64;
 
@@ -41,7 +41,7 @@ final class StackCommand {
     TextTable set(List<String> words) throws InterruptedException {
         boolean named = words.size() > 1 && !words.get(1).contains("=");
         if (words.isEmpty() || words.get(named ? 1 : 0).contains("=")) {
-            throw arguments.wrong("no protocol to change to");
+            throw arguments.wrong("specify the protocol to change to");
         }
         Group group = named ? groups.named(words.get(0)) : groups.only();
         int at = named ? 1 : 0;
@@ -56,7 +56,7 @@ final class StackCommand {
         ProtocolStack stack = new ProtocolStack(
                 words.get(at), arguments.option("--transport", ""), arguments.option("--security", ""), settings);
         if (!arguments.has("--force") && arguments.has("--insist")) {
-            throw arguments.wrong("--insist goes with --force");
+            throw arguments.wrong("--insist requires --force");
         }
         if (arguments.has("--force") && !arguments.has("--yes")) {
             throw CommandFailure.unless(
@@ -73,17 +73,18 @@ final class StackCommand {
                     .row(group.name(), stack, changed.epoch(), changed.lastIndex());
         }
         if (outcome instanceof StackOutcome.Refused refused) {
-            throw new CommandFailure("refused, and nothing has changed: " + refused.why());
+            throw new CommandFailure("refused, nothing was changed: " + refused.why());
         }
-        throw new CommandFailure("unknown, it may or may not come about: " + ((StackOutcome.Unknown) outcome).why());
+        throw new CommandFailure(
+                "outcome unknown, the stack may or may not change: " + ((StackOutcome.Unknown) outcome).why());
     }
 
     private static TextTable told(Group group, ProtocolStack stack, StackOutcome.Forced forced) {
         String missing = String.join(",", forced.missing());
         String lost = missing.isEmpty()
-                ? "nothing: all were reached"
-                : "what only " + missing + " had behind entry " + forced.lastIndex()
-                        + "; when they come back it stands in their divergence files, as far as they still have it";
+                ? "nothing: all members were reached"
+                : "entries that only " + missing + " had after index " + forced.lastIndex()
+                        + "; when those members return, they save any that they still have in their divergence files";
         return new TextTable("group", "stack", "epoch", "after", "line", "not reached", "lost")
                 .row(
                         group.name(),
@@ -107,9 +108,9 @@ final class StackCommand {
             return ask(group, stack).get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             return new StackOutcome.Unknown("no outcome within " + seconds + " s; the group is " + group.state() + ". "
-                    + group.stateDetail() + ". 'stack show' tells what it runs on");
+                    + group.stateDetail() + ". 'stack show' shows the current stack");
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a change of the stack never fails: " + e.getCause(), e);
+            throw new IllegalStateException("a stack change failed unexpectedly: " + e.getCause(), e);
         }
     }
 }

@@ -38,28 +38,28 @@ class EquilibriumRequestTest {
 
     @Test
     void wrong_words_are_answered_with_what_would_be_right() {
-        says("nearest: midpoint", () -> asked("open", "x", "midpiont").kind());
+        says("closest match: midpoint", () -> asked("open", "x", "midpiont").kind());
         says(
                 "use a positive number",
                 () -> asked("open", "x", "average", "--epsilon", "-1").kind());
         says(
-                "no agreement 'laod' here; nearest: load",
+                "no agreement 'laod'; closest match: load",
                 () -> asked("view", "laod").agreement());
-        says("'much' is no number", () -> asked("propose", "load", "much").propose());
-        says("wants more words", () -> asked("propose", "load").propose());
+        says("'much' is not a number", () -> asked("propose", "load", "much").propose());
+        says("requires more arguments", () -> asked("propose", "load").propose());
         says("--force", () -> asked("drop", "load").confirmed());
     }
 
     @Test
     void anything_but_an_answer_is_told() {
         says("the model is being updated", () -> asked("propose", "load", "1").propose());
-        says("rejected, and surely not done: BUSY", () -> asked("list").answer(EQUILIBRIUM.drop("load")));
+        says("rejected, not executed: BUSY", () -> asked("list").answer(EQUILIBRIUM.drop("load")));
         says(
-                "nothing has changed: NOT_SETTLED",
+                "nothing was changed: NOT_SETTLED",
                 () -> asked("list")
                         .answer(CompletableFuture.completedFuture(
                                 new Reply.Refused<>(AgreementError.NOT_SETTLED, "still moving"))));
-        says("no answer in time", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
+        says("timed out", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
     }
 
     private static EquilibriumRequest asked(String... words) {

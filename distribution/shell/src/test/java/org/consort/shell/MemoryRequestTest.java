@@ -23,25 +23,27 @@ class MemoryRequestTest {
         assertEquals(16, asked.offset());
         assertEquals((byte) -1, asked.number(NumberType.BYTE, "-1"));
         assertEquals(1.5, asked.number(NumberType.DOUBLE, "1.5"));
-        says("'300' is no byte", () -> asked.number(NumberType.BYTE, "300"));
+        says("'300' is not a valid byte", () -> asked.number(NumberType.BYTE, "300"));
     }
 
     @Test
     void wrong_words_are_answered_with_what_would_be_right() {
-        says("nearest: long", () -> asked("read", "r", "0", "--type", "lng").type());
-        says("wants more words", () -> asked("read").offset());
+        says(
+                "closest match: long",
+                () -> asked("read", "r", "0", "--type", "lng").type());
+        says("requires more arguments", () -> asked("read").offset());
         says("--force", () -> asked("drop", "r").confirmed());
         says("unknown option '--lenght'", () -> asked("read", "--lenght"));
     }
 
     @Test
     void anything_but_an_answer_is_told() {
-        says("rejected, and surely not done: BUSY", () -> asked("list").answer(MEMORY.create("r", 1)));
+        says("rejected, not executed: BUSY", () -> asked("list").answer(MEMORY.create("r", 1)));
         says(
-                "nothing has changed: QUOTA",
+                "nothing was changed: QUOTA",
                 () -> asked("list")
                         .answer(CompletableFuture.completedFuture(new Reply.Refused<>(MemoryError.QUOTA, "full"))));
-        says("no answer in time", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
+        says("timed out", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
     }
 
     private static MemoryRequest asked(String... words) {

@@ -14,14 +14,14 @@ class MissingPackagesTest {
         String filter = "(&(osgi.wiring.package=" + SPI + ")(version>=2.0.0)(!(version>=3.0.0)))";
 
         assertEquals(
-                "package " + SPI + " of version >= 2.0.0 and < 3.0.0; there is only 0.1.0",
+                "package " + SPI + " of version >= 2.0.0 and < 3.0.0, but the available versions are 0.1.0",
                 MissingPackages.ofPackage(SPI, filter, List.of("0.1.0")));
     }
 
     @Test
     void a_package_that_nobody_has_is_named() {
         assertEquals(
-                "package org.other, which no bundle has",
+                "package org.other, which no bundle exports",
                 MissingPackages.ofPackage("org.other", "(osgi.wiring.package=org.other)", List.of()));
     }
 }

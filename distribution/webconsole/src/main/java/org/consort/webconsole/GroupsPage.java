@@ -68,7 +68,7 @@ public final class GroupsPage extends AbstractServlet {
         out.printf(
                 "<p class=\"statline ui-state-highlight\">%s</p>%n",
                 groups.isEmpty()
-                        ? "This node is in no group now."
+                        ? "This node is not in any group."
                         : "Groups of this node. <a href=\"../../\">Consort's console</a> shows them live.");
         out.println("<table id=\"groups\" class=\"nicetable ui-widget\"><thead><tr>");
         for (String head : List.of("Group", "State", "Members", "Runs on", "")) {

@@ -64,7 +64,7 @@ final class CannedNode implements AutoCloseable {
                  "group": {"name": "main", "state": "ACTIVE", "why": "", "self": "%s", "epoch": 1, "models": ["control"], "members": [],
                            "stack": {"protocol": "%s", "transport": "tcp", "security": "encrypted", "settings": {}}}}
                 """, System.currentTimeMillis(), names.get(0), protocol);
-        String first = protocol.equals("ring") ? "numberer" : "leader";
+        String first = protocol.equals("ring") ? "sequencer" : "leader";
         for (int i = 0; i < names.size(); i++) {
             ((ArrayNode) pulse.at("/group/members"))
                     .add(read("""

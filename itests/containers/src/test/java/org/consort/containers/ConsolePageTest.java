@@ -68,10 +68,10 @@ class ConsolePageTest {
 
         pulse.withObject("/group")
                 .put("state", "BLOCKED")
-                .put("why", "too few of the voters are there; waiting for b, c");
+                .put("why", "too few of the voters are reachable; waiting for b, c");
         node.show(pulse);
-        browser.await("h1", "Blocked at a");
-        browser.await("#story", "Too few of the voters are there; waiting for b, c.");
+        browser.await("h1", "The group is blocked at a");
+        browser.await("#story", "Too few of the voters are reachable; waiting for b, c.");
         assertNotEquals(calm, browser.ask(COLOUR));
         assertEquals(true, browser.ask(IS_DISARMED), "a blocked group can't switch");
         browser.await("#groups", "main blocked");
@@ -91,12 +91,12 @@ class ConsolePageTest {
         browser.click("#stack label", "none");
         browser.click("#stack button", "Switch to ring over tcp, unprotected");
         browser.await("dialog h2", "Remove the protection of main?");
-        browser.await("dialog", "everybody who can reach the port of a member can read and change all messages");
+        browser.await("dialog", "Anyone who can reach a member's port will be able to read and change all messages");
         assertEquals("Cancel", browser.ask("return document.activeElement.textContent"));
 
-        node.refuse(409, "nothing has changed: c can't");
+        node.refuse(409, "nothing was changed: c can't");
         browser.click("dialog button", "Remove the protection");
-        browser.await("dialog", "Nothing has changed: c can't.");
+        browser.await("dialog", "Nothing was changed: c can't.");
         browser.press(Keys.ENTER);
         assertEquals(true, browser.ask(IS_DISARMED), "still armed");
         browser.await("#stack label:has([name=security]:checked)", "encrypted");
@@ -105,11 +105,11 @@ class ConsolePageTest {
     @Test
     void a_change_without_an_answer_in_time_is_not_called_refused() throws Exception {
         open(CannedNode.pulse("ring", THREE));
-        node.refuse(504, "it may be done, or yet be done");
+        node.refuse(504, "the request may have been executed, or may still be");
         browser.click("#stack label", "quorum");
         browser.click("#stack button", "Switch to quorum");
         browser.click("dialog button", "Switch");
-        browser.await("dialog", "Whether the group switches is not known yet");
+        browser.await("dialog", "The outcome of the switch is not known yet");
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class ConsolePageTest {
         String missing = String.join(", ", pods.subList(count / 2, count));
         ObjectNode pulse = CannedNode.pulse("quorum", pods);
         open(pulse);
-        assertLegibleDialogs(count, "nothing has changed: no answer from " + missing);
+        assertLegibleDialogs(count, "nothing was changed: no answer from " + missing);
 
         for (int i = count / 2; i < count; i++) {
             pulse.withObject("/group/members/" + i)
@@ -163,7 +163,7 @@ class ConsolePageTest {
         browser.await("dialog h2", "Switch");
         assertLegible("switch-" + count);
         browser.click("dialog button", "Switch");
-        browser.await("dialog", "Nothing has changed");
+        browser.await("dialog", "Nothing was changed");
         assertLegible("refusal-" + count);
         browser.press(Keys.ENTER);
         browser.click("#stack label", "none");

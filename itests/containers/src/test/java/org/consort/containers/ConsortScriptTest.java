@@ -30,9 +30,9 @@ class ConsortScriptTest {
 
     @Test
     void an_unknown_verb_or_option_is_named() throws Exception {
-        ConsortScript.run("strat").expect(2).says("unknown verb 'strat'").says("nearest known: start");
-        ConsortScript.run("group", "membres").expect(2).says("nearest to 'membres': members");
-        ConsortScript.run("group", "list", "--jsn").expect(2).says("nearest known: --json");
+        ConsortScript.run("strat").expect(2).says("unknown command 'strat'").says("closest match: start");
+        ConsortScript.run("group", "membres").expect(2).says("closest match for 'membres': members");
+        ConsortScript.run("group", "list", "--jsn").expect(2).says("closest match: --json");
         ConsortScript.run("group", "list", "--at", "127.0.0.1:1").expect(2).says("no answer from http://127.0.0.1:1/");
         ConsortScript.run("stop", "--now").expect(1).says("unknown option '--now'");
         ConsortScript.run(
@@ -69,8 +69,8 @@ class ConsortScriptTest {
             "127.0.0.1:7800,127.0.0.1:7801"
         };
 
-        ConsortScript.run(words).expect(0).says("made");
-        ConsortScript.run(words).expect(1).says("is a home already");
+        ConsortScript.run(words).expect(0).says("created");
+        ConsortScript.run(words).expect(1).says("is already a home");
 
         assertTrue(Files.readString(home.resolve("etc/org.consort.node.cfg")).contains("name = b\n"));
         assertTrue(Files.readString(home.resolve("etc/org.consort.transport.tcp-main.cfg"))
@@ -86,12 +86,12 @@ class ConsortScriptTest {
         for (String port : new String[] {"abc", "99999", "0", "1234567890123"}) {
             ConsortScript.run("create", "--home", home, "--port", port)
                     .expect(1)
-                    .says("--port wants")
+                    .says("--port must be")
                     .says(port);
         }
         ConsortScript.run("create", "--home", home, "--name", "a b").expect(1).says("not 'a b'");
         ConsortScript.run("group", "list", "--at", "127.0.0.1:99999").expect(2).says("127.0.0.1:99999");
-        ConsortScript.run("group", "list", "--at", ":7880").expect(2).says("names no host");
+        ConsortScript.run("group", "list", "--at", ":7880").expect(2).says("has no host");
         assertFalse(Files.exists(folder.resolve("new")));
     }
 
@@ -120,7 +120,7 @@ class ConsortScriptTest {
         Path home = Files.createDirectory(folder.resolve("new"));
         Path secrets = Files.writeString(home.resolve("secrets"), "k7 = 0123456789012345678901234567890123\n");
 
-        ConsortScript.run("create", "--home", home.toString()).expect(1).says(secrets + " is there already");
+        ConsortScript.run("create", "--home", home.toString()).expect(1).says(secrets + " already exists");
         ConsortScript.run("create", "--home", home.toString(), "--secrets", secrets.toString())
                 .expect(0);
 
@@ -164,7 +164,7 @@ class ConsortScriptTest {
     void a_home_that_cannot_be_made_is_told_with_the_way_out() throws Exception {
         Path file = Files.createFile(folder.resolve("file"));
 
-        ConsortScript.run("start", "--home", file.toString()).expect(1).says("cannot make a home in " + file);
+        ConsortScript.run("start", "--home", file.toString()).expect(1).says("cannot create a home in " + file);
     }
 
     @Test

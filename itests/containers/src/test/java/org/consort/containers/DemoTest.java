@@ -24,18 +24,18 @@ class DemoTest {
         demo.expect(0)
                 .says("kill -9")
                 .says("runs on quorum; deliveries paused for")
-                .says("ok      every member changed from ring to quorum and back while lines flowed")
+                .says("ok      every member switched from ring to quorum and back under load")
                 .says("rejoined")
-                .says("had not answered for")
-                .says("all of it held");
+                .says("had not confirmed")
+                .says("all checks passed");
     }
 
     @Test
     void a_wrong_option_is_named() throws Exception {
         ConsortScript.run("demo", "--membres", "3").expect(1).says("unknown option '--membres'");
         ConsortScript.run("demo", "--members", "2").expect(1).says("from 3 to 9");
-        ConsortScript.run("demo", "--members", "3.5").expect(1).says("whole number");
-        ConsortScript.run("demo", "--input", "/nowhere").expect(1).says("no readable file");
+        ConsortScript.run("demo", "--members", "3.5").expect(1).says("must be an integer");
+        ConsortScript.run("demo", "--input", "/nowhere").expect(1).says("cannot read");
     }
 
     private Path own() {

@@ -58,9 +58,10 @@ class DeployTest {
             drop(group, older, "older.jar");
             drop(group, lacking, "lacking.jar");
 
-            awaitProblem(group, "deploy/cut.jar is not installed: it is no jar, or is cut short");
-            awaitProblem(group, "deploy/older.jar is not installed: it is version 0.0.1 of bundle consort-ring, older");
-            awaitProblem(group, "deploy/lacking.jar is not installed");
+            awaitProblem(group, "deploy/cut.jar was not installed: it is not a jar file, or is truncated");
+            awaitProblem(
+                    group, "deploy/older.jar was not installed: it is version 0.0.1 of bundle consort-ring, older");
+            awaitProblem(group, "deploy/lacking.jar was not installed");
             awaitProblem(group, "nowhere");
             assertEquals(version, version(group));
             assertEquals(Bundle.ACTIVE, group.get(1).bundle(NAME).getState());

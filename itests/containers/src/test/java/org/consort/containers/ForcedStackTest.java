@@ -69,16 +69,16 @@ class ForcedStackTest {
         Await.until("it says that it is blocked", () -> state(c).contains("BLOCKED"), c::log);
 
         c.run("shell", "stack set quorum --wait 3").expect(1).says("no outcome within 3 s");
-        c.run("shell", "stack set quorum --insist").expect(1).says("--insist goes with --force");
+        c.run("shell", "stack set quorum --insist").expect(1).says("--insist requires --force");
         c.run("shell", "stack set quorum --force")
                 .expect(1)
-                .says("What only unreachable members had is lost to the group, even if it was acknowledged")
+                .says("Entries that only unreachable members had are lost, even if they were acknowledged")
                 .says("is BLOCKED")
-                .says("Nothing was done")
+                .says("Nothing was changed")
                 .says("--yes");
         assertTrue(state(c).contains("BLOCKED"), state(c));
 
-        c.run("shell", "stack set quorum --force --yes").expect(0).says("a,b").says("what only a,b had behind entry");
+        c.run("shell", "stack set quorum --force --yes").expect(0).says("a,b").says("only a,b had after index");
         c.run("shell", "stack show").expect(0).says("quorum over tcp");
         c.run("shell", "submit alone").expect(0);
         assertTrue(c.log().contains("FORCED line="), c.log());
@@ -104,7 +104,7 @@ class ForcedStackTest {
         Await.until("it names a command", () -> home.run("status").output().contains("--force"), home::log);
 
         String command = home.advice();
-        home.run("shell", command).expect(1).says("Nothing was done").says("--yes");
+        home.run("shell", command).expect(1).says("Nothing was changed").says("--yes");
         home.run("shell", command + " --yes").expect(0);
 
         home.run("shell", "submit again").expect(0);

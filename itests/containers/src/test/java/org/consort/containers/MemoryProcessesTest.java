@@ -42,7 +42,7 @@ class MemoryProcessesTest {
         ProcessHandle.of(a.pid()).orElseThrow().destroyForcibly();
 
         b.run("shell", "memory add board 8 1 --type int").expect(0).says("41");
-        b.run("shell", "memory write board 8 7 --type int --if 5").expect(1).says("it is 42, not 5");
+        b.run("shell", "memory write board 8 7 --type int --if 5").expect(1).says("the value is 42, not 5");
         a.run("start", "--wait", "60").expect(0);
         a.run("shell", "memory read board 8 --type int --json").expect(0).says("42");
         a.run("shell", "memory read board 64 --local").expect(0).says("448378203247");

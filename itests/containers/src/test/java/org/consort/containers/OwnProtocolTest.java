@@ -70,7 +70,7 @@ class OwnProtocolTest {
             homes.get(0)
                     .run("shell", "stack set sequencer")
                     .expect(1)
-                    .says("nothing has changed")
+                    .says("nothing was changed")
                     .says("c can't: it has no protocol 'sequencer', only [quorum, ring]");
             load.awaitMore(500);
 
@@ -100,13 +100,14 @@ class OwnProtocolTest {
         bundle(home, "com.example.late", spi + ";version=\"[9,10)\"");
         bundle(home, "com.example.idle", spi);
 
-        Await.until("the first is told", () -> says(home, "is not installed"), home::log);
-        Await.until("the other is told", () -> says(home, "offers no service"), home::log);
+        Await.until("the first is told", () -> says(home, "was not installed"), home::log);
+        Await.until("the other is told", () -> says(home, "provides no service"), home::log);
         home.run("status")
                 .expect(2)
-                .says("com.example.late.jar is not installed: it needs package " + spi
-                        + " of version >= 9.0.0 and < 10.0.0; there is only ")
-                .says("com.example.idle 1.0.0 uses " + spi + " and offers no service: its class needs @Component");
+                .says("com.example.late.jar was not installed: it needs package " + spi
+                        + " of version >= 9.0.0 and < 10.0.0, but the available versions are ")
+                .says("com.example.idle 1.0.0 uses " + spi
+                        + " but provides no service: annotate its class with @Component");
         home.run("shell", "stack list").expect(0).says("consort-ring").says("transport");
     }
 

@@ -94,7 +94,7 @@ class ProbeTest {
 
                 assertTimeout(LESS_THAN_A_TIMEOUT, () -> home.run("stop")).expect(0);
             }
-            assertFalse(home.log().contains("ERROR") || home.log().contains("has not started"), home::log);
+            assertFalse(home.log().contains("ERROR") || home.log().contains("did not start within"), home::log);
         } finally {
             home.run("stop", "--force");
         }

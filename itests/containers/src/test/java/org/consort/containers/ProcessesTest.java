@@ -46,7 +46,7 @@ class ProcessesTest {
         home.run("start").expect(0).says("ACTIVE");
         home.run("status").expect(0).says(TestHome.GROUP);
         assertTrue(home.status().contains("\"healthy\":true"), home.status());
-        home.run("start").expect(0).says("running already");
+        home.run("start").expect(0).says("already running");
         home.run("stop").expect(0).says("stopped");
         home.run("status").expect(1);
         assertFalse(Files.exists(home.folder().resolve("run/shell.sock")));
@@ -74,13 +74,13 @@ class ProcessesTest {
         home.run("shell", "stack show").expect(0).says("ring{window.bytes=90000}");
         home.run("shell", "stack set rign")
                 .expect(1)
-                .says("nothing has changed")
+                .says("nothing was changed")
                 .says("no protocol 'rign'");
         home.run("shell", "stack set quorum").expect(0).says("quorum");
         home.run("shell", "submit hello").expect(0).says("INDEX");
         home.run("shell", "stack set ring").expect(0).says("ring");
         home.run("shell", "stack set ring windw.bytes=9").expect(1).says("nearest known: 'window.bytes'");
-        home.run("shell", "stack set").expect(1).says("no protocol to change to");
+        home.run("shell", "stack set").expect(1).says("specify the protocol to change to");
     }
 
     @Test
@@ -88,12 +88,15 @@ class ProcessesTest {
         TestHome home = make("a").get(0);
         home.run("start").expect(0);
 
-        home.run("shell", "group view tset").expect(1).says("no group 'tset'").says("nearest: test");
-        home.run("shell", "group veiw").expect(1).says("nearest: view").says("usage: consort:group");
+        home.run("shell", "group view tset").expect(1).says("no group 'tset'").says("closest match: test");
+        home.run("shell", "group veiw").expect(1).says("closest match: view").says("usage: consort:group");
         home.run("shell", "group list --jsno").expect(1).says("unknown option '--jsno'");
-        home.run("shell", "submit test x --level atmoic").expect(1).says("no delivery level 'atmoic'");
+        home.run("shell", "submit test x --level atmoic").expect(1).says("unknown delivery level 'atmoic'");
         home.run("shell", "submit more words than one").expect(1).says("quotes");
-        home.run("shell", "nonsense").expect(1).says("no command 'nonsense'").says("'help' lists them");
+        home.run("shell", "nonsense")
+                .expect(1)
+                .says("unknown command 'nonsense'")
+                .says("'help' lists all commands");
         home.run("shell", "help").expect(0).says("group history").says("submit");
         home.run("shell", "help group").expect(0).says("usage: consort:group list");
         home.run("shell", "group --help").expect(0).says("usage: consort:group list");
@@ -103,7 +106,7 @@ class ProcessesTest {
     void files_that_configure_or_install_nothing_are_problems_until_they_are_gone() throws Exception {
         TestHome home = make("a").get(0);
         home.run("start").expect(0);
-        Path junk = Files.writeString(home.folder().resolve("deploy/junk.jar"), "no jar");
+        Path junk = Files.writeString(home.folder().resolve("deploy/junk.jar"), "not a jar file");
         home.configure("org.consort.group", "name = other");
         home.configure("org.consort.node-b", "name = b");
 
@@ -111,14 +114,14 @@ class ProcessesTest {
                 "both are read",
                 () -> {
                     String status = home.run("status").output();
-                    return status.contains("org.consort.node-b") && !status.contains("not in force yet");
+                    return status.contains("org.consort.node-b") && !status.contains("has not been applied yet");
                 },
                 home::log);
         home.run("status")
                 .expect(2)
                 .says("its name must be org.consort.group-NAME.cfg")
-                .says("a container is one node")
-                .says("deploy/junk.jar is not installed");
+                .says("a container has only one node")
+                .says("deploy/junk.jar was not installed");
 
         Files.delete(junk);
         Files.delete(home.folder().resolve("etc/org.consort.group.cfg"));
@@ -132,7 +135,7 @@ class ProcessesTest {
         home.run("start").expect(0);
         signal("STOP", home.pid());
 
-        home.run("status").expect(2).says("gives no answer");
+        home.run("status").expect(2).says("did not answer");
 
         signal("CONT", home.pid());
         home.run("status").expect(0);

@@ -88,7 +88,7 @@ class RestrictedHomeTest {
         consort("stack set quorum").expect(0);
 
         consort("status").expect(2).says("can't be written").says("the group runs on 'quorum'");
-        consort("doctor").expect(1).says("let the container's user write to etc/");
+        consort("doctor").expect(1).says("give the container's user write access to etc/");
     }
 
     @Test
@@ -97,12 +97,12 @@ class RestrictedHomeTest {
         runJob("confidential");
         for (String words : List.of("job show j", "job output j")) {
             String command = "dist/bin/consort " + words + " --at 127.0.0.1:" + port;
-            as(user(SOMEBODY), command).expect(1).says("can have secrets");
+            as(user(SOMEBODY), command).expect(1).says("can contain secrets");
             as(user(NOBODY), command).expect(0).says("confidential");
         }
         as(user(SOMEBODY), "dist/bin/consort job list --at 127.0.0.1:" + port)
                 .expect(1)
-                .says("can have secrets");
+                .says("can contain secrets");
         for (String own : List.of("log", "data")) {
             as(user(SOMEBODY), "ls größe/" + own).says("Permission denied");
         }

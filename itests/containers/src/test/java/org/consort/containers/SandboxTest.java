@@ -41,9 +41,9 @@ class SandboxTest {
     void a_group_stands_serves_who_asks_from_outside_and_is_gone_when_told() throws Exception {
         sandbox("--wait", "120", "--members", "2")
                 .expect(0)
-                .says("a group of 2 stands")
+                .says("a group of 2 formed")
                 .says("http://127.0.0.1:");
-        sandbox().expect(0).says("runs already");
+        sandbox().expect(0).says("is already running");
 
         at("a", "group", "members").expect(0).says("tcp=127.0.0.1:");
         at("a", "submit", "main", "two chairs", "--id", "x1", "--json")
@@ -52,10 +52,10 @@ class SandboxTest {
         at("a", "db", "create", "stock").expect(0);
         at("b", "db", "put", "stock", "a key", "a=b").expect(0);
         at("a", "db", "get", "stock", "a key").expect(0).says("a=b");
-        at("a", "db", "put", "stock", "a key", "c", "--if", "1").expect(1).says("nothing has changed");
+        at("a", "db", "put", "stock", "a key", "c", "--if", "1").expect(1).says("nothing was changed");
         at("b", "stack", "set", "quorum").expect(0).says("changed");
 
-        at("a", "doctor").expect(0).says("b at 127.0.0.1:").says("it is well");
+        at("a", "doctor").expect(0).says("b at 127.0.0.1:").says("no problems found");
 
         long pid = Long.parseLong(
                 Files.readString(folder.resolve("s/b/run/consort.pid")).trim());
@@ -63,6 +63,6 @@ class SandboxTest {
         assertTrue(ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
         assertEquals(1, sandbox("status").code());
         at("a", "group", "list").expect(2).says("no answer from");
-        at("b", "doctor").expect(1).says("no other node of group 'main' runs");
+        at("b", "doctor").expect(1).says("no other node of group 'main' is running");
     }
 }

@@ -78,7 +78,7 @@ class ScriptFilesTest {
     @Test
     void create_refuses_what_a_node_would_refuse() throws Exception {
         for (String seeds : new String[] {"a:1,a:99999", "a:x", "a:1;b:2"}) {
-            shell("consort create --home h --seeds '" + seeds + "'").expect(1).says("--seeds wants");
+            shell("consort create --home h --seeds '" + seeds + "'").expect(1).says("--seeds must be");
         }
         shell("consort create --home h --name " + "x".repeat(65)).expect(1).says("at most 64");
         shell("echo 'k1 =' >s; consort create --home h --secrets s").expect(1).says("at least 32");
@@ -109,14 +109,14 @@ class ScriptFilesTest {
 
         assertFalse(Files.exists(folder.resolve("dist/etc/org.consort.http.cfg")));
         assertEquals("mine\nmine\n", shell("cat dist/secrets dist/tokens").output());
-        shell("mkdir -p dist/.upgrade/old/lib; consort upgrade next").expect(1).says("has not finished");
+        shell("mkdir -p dist/.upgrade/old/lib; consort upgrade next").expect(1).says("did not finish");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"LANG=xx_XX.UTF-8", "LC_CTYPE=UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8"})
     void letters_beyond_ascii_survive_a_locale_that_is_not_installed(String locale) throws Exception {
         Files.writeString(folder.resolve("word"), "Köln");
-        shell(locale + " \"$0/bin/consort\" $(cat word)").says("unknown verb 'Köln'");
+        shell(locale + " \"$0/bin/consort\" $(cat word)").says("unknown command 'Köln'");
     }
 
     @Test

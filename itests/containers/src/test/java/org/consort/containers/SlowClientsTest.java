@@ -125,7 +125,7 @@ class SlowClientsTest {
         open.addAll(idle);
 
         readUntil(send("POST", "/messages", 5, "still"), "acked");
-        assertTrue(home.log().contains("which is its limit"), home::log);
+        assertTrue(home.log().contains("has reached its limit"), home::log);
         readUntil(reader, "still");
         for (Socket each : idle) {
             each.close();
@@ -173,7 +173,7 @@ class SlowClientsTest {
 
         waiter.shutdownOutput();
 
-        assertTrue(readUntil(waiter, "gave up").startsWith("HTTP/1.1 504"));
+        assertTrue(readUntil(waiter, "abandoned the request").startsWith("HTTP/1.1 504"));
         unlock(held);
         Await.until("no lock is left", () -> locks() == 0, home::log);
     }

@@ -116,7 +116,7 @@ class UpgradeTest {
         // Nor is an earlier problem a reason to keep a version that does not start.
         Files.writeString(stray, "name = main\n");
         Await.until("the file is read", () -> consort("status").code() == 2, () -> "see the container's log");
-        consort("upgrade", next.toString()).expect(1).says("the old one comes back");
+        consort("upgrade", next.toString()).expect(1).says("restoring the old version");
         Files.delete(stray);
         Await.until("no problem is left", () -> consort("status").code() == 0, () -> "see the container's log");
 
@@ -130,7 +130,7 @@ class UpgradeTest {
         Path next = next();
         Files.write(next.resolve("bundles/20/consort-http-99.0.0.jar"), new byte[1]);
 
-        consort("upgrade", next.toString()).expect(1).says("cannot install").says("the old one comes back");
+        consort("upgrade", next.toString()).expect(1).says("cannot install").says("restoring the old version");
 
         assertServes("SNAPSHOT");
     }
@@ -146,6 +146,6 @@ class UpgradeTest {
         assertServes("99.0.0");
         String hosts = consort("shell", "lb consort-host").output();
         assertEquals(1, hosts.lines().filter(line -> line.contains(":: Host")).count(), hosts);
-        shell("cat", "consort/log/console.log").says(Jars.of("consort-host").getFileName() + " is ignored");
+        shell("cat", "consort/log/console.log").says(Jars.of("consort-host").getFileName() + ", because ");
     }
 }

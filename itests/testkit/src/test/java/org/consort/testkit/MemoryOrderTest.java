@@ -41,14 +41,14 @@ class MemoryOrderTest {
     void who_sees_an_older_value_after_a_newer_one_is_caught() {
         read("a", "x", 2);
         read("a", "x", 1);
-        caught("gone back");
+        caught("went back in time");
     }
 
     @Test
     void who_sees_a_part_of_an_entry_is_caught() {
         read("a", "x", 1);
         read("a", "y", 0);
-        caught("seen a part");
+        caught("saw a partial write");
     }
 
     @Test
@@ -58,13 +58,13 @@ class MemoryOrderTest {
         assertEquals(Optional.empty(), order.violation());
         read("b", "y", 3);
         read("b", "x", 1);
-        caught("gone back");
+        caught("went back in time");
     }
 
     @Test
     void what_nobody_wrote_is_caught() {
         read("a", "x", 7);
-        caught("gone back, or seen a part");
+        caught("went back in time or saw a partial write");
     }
 
     @Test
@@ -74,7 +74,7 @@ class MemoryOrderTest {
         order.read("a", "x", 2, Optional.of(1L));
         assertEquals(Optional.empty(), order.violation());
         order.read("b", "x", 1, Optional.of(2L));
-        caught("gone back");
+        caught("went back in time");
     }
 
     @Test
@@ -87,7 +87,7 @@ class MemoryOrderTest {
     void a_session_that_was_told_of_an_entry_sees_it() {
         order.told("a", 20);
         read("a", "x", 1);
-        caught("gone back");
+        caught("went back in time");
     }
 
     @Test
@@ -107,7 +107,7 @@ class MemoryOrderTest {
     @Test
     void an_operation_that_reads_what_is_not_before_it_is_caught() {
         order.ordered(add(1, 2, 1));
-        caught("stands before it");
+        caught("is ordered before it");
     }
 
     @Test
@@ -121,7 +121,7 @@ class MemoryOrderTest {
     void a_read_that_misses_what_was_acknowledged_before_its_call_is_caught() {
         order.ordered(add(1, 2, 2));
         order.ordered(look(3, 4, 30, 2));
-        caught("was told, and stands before it");
+        caught("had completed, but is ordered before it");
     }
 
     private static Operation add(long called, long told, long before) {

@@ -112,7 +112,7 @@ class PlantedBugTest {
     void a_machine_that_wakes_without_end_is_caught() {
         SimResult result = ProtocolSim.runOnce(new SequencerFactory(Bug.SPINS), Schedule.quiet(1, 1), Trace.none());
         assertTrue(
-                result.violation().orElse("").contains("busy for nothing"),
+                result.violation().orElse("").contains("probably a livelock"),
                 result.violation().toString());
     }
 

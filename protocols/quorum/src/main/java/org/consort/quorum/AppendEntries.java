@@ -77,7 +77,7 @@ record AppendEntries(
         for (int i = 0; i < count; i++) {
             int kind = in.getByte();
             terms[i] = in.getCounter();
-            in.check(terms[i] >= (i == 0 ? beforeTerm : terms[i - 1]), "terms that decrease");
+            in.check(terms[i] >= (i == 0 ? beforeTerm : terms[i - 1]), "decreasing terms");
             contents[i] = kind == MessageKind.ENTRY_OWN
                     ? own(in, pending, before + 1 + i > committedHere)
                     : EntryCodec.read(kind, in, log.view());

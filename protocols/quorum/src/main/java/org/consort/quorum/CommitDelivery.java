@@ -10,7 +10,7 @@ import org.consort.spi.protocol.GatedContext;
 final class CommitDelivery {
 
     static final String LEFT = "this member left";
-    static final String LEFT_OUT = "the others went on without this member";
+    static final String LEFT_OUT = "the other members continued without this member";
 
     private final MemberId self;
     private final int ordinal;

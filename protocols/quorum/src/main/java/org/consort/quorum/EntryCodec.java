@@ -53,7 +53,7 @@ final class EntryCodec {
             case MessageKind.ENTRY_VIEW -> new EntryContent.ViewEntry(readView(in, like));
             case MessageKind.ENTRY_LAST -> new EntryContent.EpochEnd(readView(in, like));
             case MessageKind.ENTRY_CONFIG -> new EntryContent.ConfigurationEntry(VoterConfiguration.read(in));
-            default -> throw new org.consort.spi.MalformedException("no such kind of entry: " + kind);
+            default -> throw new org.consort.spi.MalformedException("unknown entry kind: " + kind);
         };
     }
 
@@ -70,7 +70,7 @@ final class EntryCodec {
         long number = in.getCounter();
         in.check(number > 0, "a block without a number");
         int level = in.getByte();
-        in.check(level < LEVELS.length, "no such level");
+        in.check(level < LEVELS.length, "unknown delivery level");
         int entries = in.getInt();
         in.check(entries > 0 && entries <= Block.LIMIT_ENTRIES, "entries out of range");
         int length = in.count(Block.LIMIT_BYTES, 1);

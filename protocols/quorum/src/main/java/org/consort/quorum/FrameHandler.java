@@ -27,7 +27,7 @@ final class FrameHandler {
 
     void frame(MemberId from, ByteReader in, long nowNanos) {
         int kind = in.getByte();
-        in.check(context.sender().isOf(in.getLong()), "a frame of another line");
+        in.check(context.sender().isOf(in.getLong()), "a frame from another line");
         long of = in.getCounter();
         in.check(of < MessageKind.TERM_LIMIT, "a term out of range");
         if (machine.status.isDeparted(from)) {
@@ -52,7 +52,7 @@ final class FrameHandler {
             case MessageKind.GONE -> gone(in);
             case MessageKind.READ -> read(from, of, in);
             case MessageKind.READABLE -> readable(in);
-            default -> throw new MalformedException("no such kind of frame: " + kind);
+            default -> throw new MalformedException("unknown frame kind: " + kind);
         }
     }
 

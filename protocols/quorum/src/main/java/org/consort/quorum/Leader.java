@@ -437,7 +437,8 @@ final class Leader implements VotePredicate {
             context.sink()
                     .complain(
                             stuck.id(),
-                            "it acknowledges nothing, and " + log.bytes() + " bytes of the log are kept for it");
+                            "it is not acknowledging entries, and " + log.bytes()
+                                    + " bytes of the log are retained for it");
         }
     }
 }

@@ -116,7 +116,7 @@ final class MembershipChange {
         }
         List<Voter> withLeavers = voters(config, false);
         boolean isEnough = isOf(config, withLeavers) || ask(config, withLeavers);
-        obstacle = isEnough ? "" : "the remaining voters are too few to continue alone";
+        obstacle = isEnough ? "" : "too few voters would remain to continue";
     }
 
     private List<Voter> voters(VoterConfiguration config, boolean leaversGo) {

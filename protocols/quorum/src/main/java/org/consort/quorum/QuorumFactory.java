@@ -36,9 +36,8 @@ public final class QuorumFactory implements ProtocolFactory {
         QuorumSettings.of(settings);
         if (view.policy() == View.Policy.LAST_SURVIVOR) {
             throw new IllegalArgumentException(
-                    "protocol quorum refuses policy last-survivor: a part of the group without a majority would"
-                            + " continue, which is what quorums must prevent; set policy to majority or static, or"
-                            + " protocol to ring");
+                    "protocol quorum does not support policy last-survivor, which lets a minority of the group continue;"
+                            + " set policy to majority or static, or protocol to ring");
         }
         if (view.size() > VoterConfiguration.VOTER_LIMIT) {
             throw new IllegalArgumentException(

@@ -200,7 +200,7 @@ final class QuorumProtocol implements Protocol {
     private RaftMachine machine() {
         RaftMachine now = machine;
         if (now == null) {
-            throw new IllegalStateException("the machine was not started");
+            throw new IllegalStateException("the protocol instance was not started");
         }
         return now;
     }

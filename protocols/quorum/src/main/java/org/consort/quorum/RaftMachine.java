@@ -346,7 +346,7 @@ final class RaftMachine {
 
     private void goIfAlone() {
         if (leaving && delivery.view().size() == 1 && log.view().size() == 1) {
-            context.sink().excluded("this member left, the last one");
+            context.sink().excluded("this member left as the last member");
         }
     }
 

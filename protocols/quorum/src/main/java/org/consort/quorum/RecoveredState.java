@@ -27,10 +27,10 @@ final class RecoveredState {
             return Optional.empty();
         }
         ByteReader in = reader(records.get(0));
-        in.check(in.getByte() == LogRecords.HEAD, "records that don't begin with a head");
+        in.check(in.getByte() == LogRecords.HEAD, "the records don't begin with a head");
         LogRecords.readTerm(in, new TermState());
         LogRecords.Head head = LogRecords.readHead(in, handover.view());
-        in.check(head.nextIndex() == handover.nextIndex(), "a head that belongs to another snapshot");
+        in.check(head.nextIndex() == handover.nextIndex(), "the head belongs to another snapshot");
         return Optional.of(head);
     }
 
@@ -42,13 +42,13 @@ final class RecoveredState {
                 case LogRecords.HEAD -> {
                     LogRecords.readTerm(in, term);
                     LogBase base = LogRecords.readHead(in, like).base();
-                    in.check(base.position() <= log.last(), "records with a gap");
+                    in.check(base.position() <= log.last(), "a gap in the records");
                     log.truncate(Math.max(base.position(), log.base().position()) + 1);
                 }
                 case LogRecords.TERM -> LogRecords.readTerm(in, term);
                 case LogRecords.ENTRY -> entry(in, log, term, like);
                 case LogRecords.CUT -> log.truncate(in.getCounter());
-                default -> throw new MalformedException("no such kind of record");
+                default -> throw new MalformedException("unknown record kind");
             }
         }
     }
@@ -60,7 +60,7 @@ final class RecoveredState {
         if (position <= log.base().position()) {
             return;
         }
-        in.check(position == log.last() + 1, "entries with a gap");
+        in.check(position == log.last() + 1, "a gap in the entries");
         log.append(of, AppendEntries.at(EntryCodec.read(kind, in, like), log.nextIndex()));
         if (of > term.number()) {
             term.recall(of, Optional.empty());

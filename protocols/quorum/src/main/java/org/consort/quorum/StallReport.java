@@ -60,7 +60,7 @@ final class StallReport implements VotePredicate {
         }
         boolean leaderless = nowNanos - leaderlessNanos > timeoutNanos;
         if (context.log().base().isUnknown()) {
-            return leaderless ? "no leader has told this joiner where its log begins" : "";
+            return leaderless ? "waiting for a leader to tell this joiner where its log begins" : "";
         }
         if (context.term().isLeading()
                 && obstacle.isEmpty()
@@ -68,19 +68,21 @@ final class StallReport implements VotePredicate {
             return "";
         }
         if (!context.quorum().of(context.log().config(), this)) {
-            return "too few of the voters " + context.log().config().names() + " are there; waiting for " + missing();
+            return "too few of the voters " + context.log().config().names() + " are reachable; waiting for "
+                    + missing();
         }
         if (context.term().isLeading()) {
             return obstacle.isEmpty() ? "" : obstacle + "; waiting for " + missing();
         }
-        return leaderless ? "no leader is elected yet" : "";
+        return leaderless ? "no leader has been elected yet" : "";
     }
 
     private String ofDisk(String other) {
         String trouble = context.durable().trouble();
         return trouble.isEmpty() || context.term().hasLeader()
                 ? other
-                : "this member does not lead while its disk fails: " + trouble + (other.isEmpty() ? "" : "; " + other);
+                : "this member cannot lead while its disk is failing: " + trouble
+                        + (other.isEmpty() ? "" : "; " + other);
     }
 
     private String ofLeader(boolean isStuck) {

@@ -124,7 +124,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
         List<Voter> voters = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int ordinal = in.getOrdinal();
-            in.check(!has(voters, ordinal), "a voter named twice");
+            in.check(!has(voters, ordinal), "a duplicate voter");
             voters.add(new Voter(ordinal, in.getId()));
         }
         return voters;

@@ -79,8 +79,8 @@ final class DataFrame {
         in.getCounter();
         long first = in.getCounter();
         int runs = in.count(NumberRange.LIMIT, 5);
-        in.check(runs == 0 || !ring.isNumberer(), "the order came to the numberer");
-        in.check(runs == 0 || first > 0, "numbers begin with 1");
+        in.check(runs == 0 || !ring.isNumberer(), "the order was sent to the sequencer");
+        in.check(runs == 0 || first > 0, "block numbers start at 1");
         long count = log.numbers().known() - log.delivered();
         for (int i = 0; i < runs; i++) {
             count += NumberRange.readOne(in, ring.size()).count();
@@ -95,13 +95,15 @@ final class DataFrame {
         for (int i = 0; i < blocks; i++) {
             int origin = RankVector.rank(in, ring.size());
             in.check(origin != ring.self(), "a block came back to its origin");
-            in.check(log.origin(origin).heldBytes() < ORIGIN_LIMIT_BYTES, "more of one origin than any window allows");
-            in.check(in.getByte() < LEVELS.length, "no such level");
+            in.check(
+                    log.origin(origin).heldBytes() < ORIGIN_LIMIT_BYTES,
+                    "more blocks from one origin than any window allows");
+            in.check(in.getByte() < LEVELS.length, "unknown delivery level");
             int entries = in.getInt();
             in.check(entries > 0 && entries <= Block.LIMIT_ENTRIES, "entries out of range");
             in.check(in.getLong() > 0, "a sequence number out of range");
             int bytes = in.getInt();
-            in.check(bytes >= 0 && bytes <= Block.LIMIT_BYTES, "a block too large");
+            in.check(bytes >= 0 && bytes <= Block.LIMIT_BYTES, "a block is too large");
             in.skip(bytes);
         }
     }

@@ -239,8 +239,7 @@ final class MemberStatus {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
             if (isDue(entry.getValue(), nowNanos) && pair.isOf(view)) {
-                pairs.add(
-                        pair.deaf().name() + " does not hear " + pair.unheard().name());
+                pairs.add(pair.deaf().name() + " cannot hear " + pair.unheard().name());
             }
         }
         return String.join(", ", pairs);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RingProtocol implements Protocol {
 
-    private static final String LEFT_OUT = "the others went on without this member";
+    private static final String LEFT_OUT = "the other members continued without this member";
 
     private final RingSettings settings;
     private final MemberId self;
@@ -309,7 +309,7 @@ final class RingProtocol implements Protocol {
                 }
             }
         }
-        exclude("this member left, the last one");
+        exclude("this member left as the last member");
     }
 
     private void exclude(String why) {
@@ -329,7 +329,7 @@ final class RingProtocol implements Protocol {
 
     private RingView current() {
         if (ring == null) {
-            throw new IllegalStateException("the machine was not started");
+            throw new IllegalStateException("the protocol instance was not started");
         }
         return ring;
     }

@@ -180,7 +180,7 @@ final class RingView {
             case MessageKind.READ -> reads.asked(this, frame);
             case MessageKind.RUNNING -> reads.running(this, frame);
             case MessageKind.OUTDATED -> outdated = true;
-            default -> throw new MalformedException("no such kind of frame: " + frame.kind());
+            default -> throw new MalformedException("unknown frame kind: " + frame.kind());
         }
     }
 
@@ -310,7 +310,7 @@ final class RingView {
         if (session == SuccessorSender.LOST) {
             successor.hello();
         } else if (successor.awaits(session)) {
-            frame.in().check(log.canServe(number, held), "the successor lacks blocks that it held before");
+            frame.in().check(log.canServe(number, held), "the successor lacks blocks that it had before");
             handshake.answered(number, held, nowNanos);
             collector.sendAgain();
         }
@@ -371,10 +371,7 @@ final class RingView {
     private ViewProposal readProposal(ReceivedFrame frame) {
         ViewProposal proposal = ViewProposal.read(frame.in(), topology.size());
         frame.in().atEnd();
-        frame.in()
-                .check(
-                        !proposal.contains(topology.id(topology.self())) || log.fits(proposal),
-                        "a cut that does not fit");
+        frame.in().check(!proposal.contains(topology.id(topology.self())) || log.fits(proposal), "an inconsistent cut");
         return proposal;
     }
 

@@ -105,7 +105,7 @@ final class SuccessorHandshake {
         if (nowNanos - patientFromNanos > ENTRY_TIMEOUT_NANOS) {
             patientFromNanos = nowNanos;
             sink.complain(
-                    ring.successorId(), "it does not enter view " + ring.view().number());
+                    ring.successorId(), "it has not entered view " + ring.view().number());
         }
     }
 }

@@ -268,7 +268,7 @@ final class ViewChangeCoordinator {
             beganNanos = nowNanos;
             for (int rank = due.nextSetBit(0); rank >= 0; rank = due.nextSetBit(rank + 1)) {
                 if (rank != ring.self()) {
-                    sink.complain(ring.id(rank), "it does not answer during a view change");
+                    sink.complain(ring.id(rank), "it did not answer during a view change");
                 }
             }
         }
@@ -442,7 +442,7 @@ final class ViewChangeCoordinator {
         String dead = missing(present, true);
         String broken = status.brokenLinks(ring.view(), nowNanos);
         String why = "only " + present.cardinality() + " of " + ring.size() + " members of view "
-                + ring.view().number() + " answer, too few under " + bound(present)
+                + ring.view().number() + " respond, too few for " + bound(present)
                 + (silent.isEmpty() ? "" : "; waiting for " + silent)
                 + (broken.isEmpty() ? "" : "; " + broken)
                 + (dead.isEmpty()
@@ -464,7 +464,8 @@ final class ViewChangeCoordinator {
 
     private String bound(BitSet present) {
         return Quorum.permitsByPolicy(ring.view(), present, dead(present))
-                ? "ring.resilience = " + resilience + ", since only the others may hold what was delivered"
+                ? "ring.resilience = " + resilience
+                        + ", because delivered messages may exist only on the missing members"
                 : "policy " + ring.view().policy();
     }
 }

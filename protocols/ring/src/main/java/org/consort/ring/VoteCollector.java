@@ -48,8 +48,8 @@ final class VoteCollector {
 
     void answer(long ballot, ByteBuffer answer) {
         if (answer.remaining() > Tally.ANSWER_LIMIT) {
-            throw new IllegalArgumentException("an answer of " + answer.remaining() + " bytes; at most "
-                    + Tally.ANSWER_LIMIT + ": send its digest");
+            throw new IllegalArgumentException("an answer of " + answer.remaining() + " bytes exceeds the limit of "
+                    + Tally.ANSWER_LIMIT + ": send its digest instead");
         }
         ByteBuffer copy = ByteBuffer.allocate(answer.remaining());
         copy.put(answer.duplicate()).flip();

@@ -49,6 +49,6 @@ final class ExclusionNotice {
     }
 
     String why(boolean wished) {
-        return wished ? "it left" : "view " + next.view().number() + " is without this member";
+        return wished ? "it left" : "view " + next.view().number() + " does not include this member";
     }
 }

@@ -18,7 +18,7 @@ record FrameHeader(MessageKind kind, long line, long number) {
     }
 
     static FrameHeader read(ByteReader in) {
-        MessageKind kind = MessageKind.of(in.getByte()).orElseThrow(() -> new MalformedException("an unknown kind"));
+        MessageKind kind = MessageKind.of(in.getByte()).orElseThrow(() -> new MalformedException("unknown frame kind"));
         return new FrameHeader(kind, in.getLong(), in.getCounter());
     }
 

@@ -92,7 +92,7 @@ final class PastViews {
         in.atEnd();
         boolean isMine = line == current.line() && number == current.number();
         if (isMine) {
-            sink.excluded("the group continued without this member, as " + from + " reports");
+            sink.excluded(from + " reports that the group continued without this member");
         }
     }
 

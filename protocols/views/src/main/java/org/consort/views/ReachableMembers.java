@@ -77,7 +77,7 @@ final class ReachableMembers {
                 .filter(id -> !members.contains(id))
                 .toList();
         return "only " + members.size() + " of " + view.size() + " members can be reached, and policy " + view.policy()
-                + " does not let them go on; waiting for " + missing;
+                + " does not allow them to continue; waiting for " + missing;
     }
 
     /**

@@ -130,7 +130,7 @@ public final class ViewAgreement {
             }
             case PROPOSE -> {
                 Ballot ballot = Ballot.read(in);
-                in.check(ballot.rank() == view().rankOf(from), "somebody else's ballot");
+                in.check(ballot.rank() == view().rankOf(from), "a ballot of another member");
                 Set<MemberId> asked = Ranks.read(in, view());
                 proposed(new Proposed(from, ballot, readProposal(in), asked), now);
             }
@@ -144,7 +144,7 @@ public final class ViewAgreement {
         ViewProposal next = ViewProposal.read(in, ordering);
         in.atEnd();
         in.check(next.view().number() == view().number() + 1, "a view that is not the next one");
-        in.check(next.view().policy() == view().policy(), "a view of another policy");
+        in.check(next.view().policy() == view().policy(), "a view with a different policy");
         return next;
     }
 
@@ -278,7 +278,7 @@ public final class ViewAgreement {
             roundsInVain = 0;
             round.get().silent().stream()
                     .filter(peer -> !peer.equals(self))
-                    .forEach(peer -> sink.complain(peer, "it does not answer during a view change"));
+                    .forEach(peer -> sink.complain(peer, "it did not answer during a view change"));
         }
     }
 

@@ -40,12 +40,12 @@ class Page {
   });
   latency = new Plot(byId("latency"), {
     title: "Latency",
-    about: "From a question until this member has all that the group had acknowledged: median and longest of each second",
+    about: "Time for a linearizable read on this member: median and maximum per second",
     read: (sample) => sample.read.medianMicros,
     upper: (sample) => sample.read.maxMicros,
     write: (value, most) => micros(value) + (most === undefined ? "" : ` – ${micros(most)}`),
     floor: 100,
-    note: ({ delivery }) => (delivery.p99Micros ? `Messages of this node: half within ${micros(delivery.medianMicros)}, 99 % within ${micros(delivery.p99Micros)}` : ""),
+    note: ({ delivery }) => (delivery.p99Micros ? `Messages from this node: median ${micros(delivery.medianMicros)}, p99 ${micros(delivery.p99Micros)}` : ""),
   });
 
   constructor(group) {
@@ -70,7 +70,7 @@ class Page {
     this.throughput.show(this.samples, this.events);
     this.latency.show(this.samples, this.events);
     this.table.show(group);
-    say(byId("foot"), `Seen by ${group.self}. Entry ${count(group.view?.index ?? 0)} began view ${group.view?.number ?? 0}; epoch ${group.epoch}.`);
+    say(byId("foot"), `As seen by ${group.self}. View ${group.view?.number ?? 0} began at entry ${count(group.view?.index ?? 0)}; epoch ${group.epoch}.`);
   }
 
   trouble(text) {
@@ -162,7 +162,7 @@ async function begin() {
   const { groups, why } = await load();
   if (groups.length === 0) {
     byId("trouble").hidden = false;
-    say(byId("trouble"), why || "This node is in no group. ‘consort status’ tells why; a file org.consort.group-NAME.cfg in etc/ configures one.");
+    say(byId("trouble"), why || "This node is not in any group. ‘consort status’ shows why. Groups are configured in etc/org.consort.group-NAME.cfg.");
     setTimeout(begin, 2000);
     return;
   }

@@ -2,8 +2,8 @@
 
 import { clock } from "./words.js";
 
-const PATIENCE_MILLIS = 4000;
-const AGAIN_MILLIS = 2000;
+const TIMEOUT_MILLIS = 4000;
+const RETRY_MILLIS = 2000;
 
 export class Feed {
   #source;
@@ -35,15 +35,15 @@ export class Feed {
     // The browser gives up if the response is not a stream. In that case, the response has the reason.
     const why = await problem(() => fetch(`/v1/groups/${encodeURIComponent(this.group)}`));
     this.#heard = Date.now();
-    this.onTrouble(why || "The stream of this page was closed. Opening it again.");
-    setTimeout(() => this.#open(), AGAIN_MILLIS);
+    this.onTrouble(why || "The connection to this node was closed. Reconnecting.");
+    setTimeout(() => this.#open(), RETRY_MILLIS);
   }
 
   #look() {
-    if (Date.now() - this.#heard > PATIENCE_MILLIS) {
+    if (Date.now() - this.#heard > TIMEOUT_MILLIS) {
       // The text stays the same, because screen readers announce each change.
       this.onTrouble(
-        `This node has not answered since ${clock(this.#heard)}, so what you see is old. If its process ended, start it again or open the console of another member.`,
+        `This node has not responded since ${clock(this.#heard)}, so this page is out of date. If its process has exited, restart it or open the console of another member.`,
       );
     }
   }
@@ -55,6 +55,6 @@ export async function problem(ask) {
     const answer = await ask();
     return answer.ok ? "" : ((await answer.json()).detail ?? answer.statusText);
   } catch {
-    return "This node does not answer. If its process ended, start it again or open the console of another member.";
+    return "This node is not responding. If its process has exited, restart it or open the console of another member.";
   }
 }

@@ -174,7 +174,7 @@ class Node {
     this.#place("gone", `translate(${22 + row * 50}px, 32px) scale(0.8)`, NODE);
     this.#inside(name);
     this.#label({ died: "died", silent: "silent", ejected: "ejected" }[why] ?? "left", "", { side: 0, up: false });
-    say(this.title, `${this.fullName} left${why === "left" ? " in good order" : `: ${reason(why)}`}`);
+    say(this.title, `${this.fullName} left${why === "left" ? " gracefully" : `: ${reason(why)}`}`);
   }
 }
 

@@ -22,7 +22,7 @@ export class Plot {
     this.line = s("path", { class: "curve" });
     this.events = s("g", { class: "events" });
     this.cursor = s("line", { class: "cursor", y1: 0, y2: HEIGHT });
-    this.svg = s("svg", { height: HEIGHT, preserveAspectRatio: "none", tabindex: 0, role: "img", "aria-label": `${title}: the arrow keys read the curve` }, this.area, this.line, this.events, this.cursor);
+    this.svg = s("svg", { height: HEIGHT, preserveAspectRatio: "none", tabindex: 0, role: "img", "aria-label": `${title}: use the arrow keys to read values` }, this.area, this.line, this.events, this.cursor);
     place.append(h("figcaption", {}, h("h2", { title: about }, title), h("p", {}, this.value, this.when)), h("div", { class: "sheet" }, this.top, floor ? h("span", { class: "most least" }, write(floor)) : "", this.svg), h("p", { class: "axis" }, h("span", {}, "2 min ago"), h("span", {}, "now")), this.more);
     this.svg.addEventListener("pointermove", (move) => this.#point(move.offsetX / this.svg.clientWidth));
     this.svg.addEventListener("pointerleave", () => this.#point());

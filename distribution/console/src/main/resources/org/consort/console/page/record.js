@@ -34,11 +34,11 @@ export class Log {
 
   // onFind receives the search text, which is kept in the URL.
   constructor(place, onFind) {
-    this.find = h("input", { type: "search", placeholder: "text, sender or place", "aria-label": "Find in these messages", oninput: () => { onFind(this.find.value); this.#draw(); } });
-    this.button = h("button", { type: "button", onclick: () => this.load() }, "Look again");
+    this.find = h("input", { type: "search", placeholder: "text, sender or position", "aria-label": "Search these messages", oninput: () => { onFind(this.find.value); this.#draw(); } });
+    this.button = h("button", { type: "button", onclick: () => this.load() }, "Refresh");
     this.status = h("span", { class: "hint", role: "status" });
     this.rows = h("tbody");
-    place.append(h("p", { class: "tools" }, this.find, this.button, this.status), h("div", { class: "scroll" }, h("table", { class: "log" }, h("thead", {}, h("tr", {}, ["Place", "Sender", "Size", "Message"].map((title) => h("th", { scope: "col" }, title)))), this.rows)));
+    place.append(h("p", { class: "tools" }, this.find, this.button, this.status), h("div", { class: "scroll" }, h("table", { class: "log" }, h("thead", {}, h("tr", {}, ["Position", "Sender", "Size", "Message"].map((title) => h("th", { scope: "col" }, title)))), this.rows)));
   }
 
   // Loads a page of the last messages. This happens only when the user asks for it; they are never streamed.
@@ -51,7 +51,7 @@ export class Log {
       this.#page = answer.ok ? told.deliveries : [];
       this.#draw(answer.ok ? "" : told.detail);
     } catch {
-      this.#draw("This node does not answer. Try again, or open the console of another member.");
+      this.#draw("This node is not responding. Try again, or open the console of another member.");
     }
     this.button.disabled = false;
   }
@@ -62,7 +62,7 @@ export class Log {
     this.rows.replaceChildren(...found.map((each) =>
       h("tr", {}, h("td", { class: "place" }, place(each)), h("td", {}, each.sender), h("td", { class: "number" }, bytes(each.size)), h("td", { class: "text" }, each.text ?? `${each.base64} (base64)`))));
     const all = this.#page.length;
-    say(this.status, trouble || (all === 0 ? "No message came just now. The group is listened to for half a minute: send one, and look again." : wanted ? `${found.length} of ${all}` : `The last ${all}, newest first.`));
+    say(this.status, trouble || (all === 0 ? "No messages yet. This node records messages for the next 30 seconds: send one, then refresh." : wanted ? `${found.length} of ${all}` : `The last ${all}, newest first.`));
   }
 }
 

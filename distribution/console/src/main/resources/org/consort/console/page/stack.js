@@ -5,16 +5,16 @@ import { problem } from "./feed.js";
 import { count, micros, plural, sentence, since, stack as words } from "./words.js";
 
 const LAYERS = [
-  ["protocol", "Protocol", "agrees on one order"],
-  ["transport", "Transport", "moves frames"],
+  ["protocol", "Protocol", "orders messages"],
+  ["transport", "Transport", "sends frames"],
   ["security", "Security", "protects the links"],
 ];
 const PAUSES_MILLIS = 15_000;
 // The levels of security, from the weakest, and what a change to them from a stronger one gives away.
 const LEVELS = ["none", "authenticated", "encrypted"];
 const LOST = [
-  "Then everybody who can reach the port of a member can read and change all messages, and take part in the group.",
-  "Then everybody on the network can read all messages.",
+  "Anyone who can reach a member's port will be able to read and change all messages, and join the group.",
+  "Anyone on the network will be able to read all messages.",
 ];
 
 // A level may be followed by the name of a secret: encrypted:k1.
@@ -57,7 +57,7 @@ export class Stack {
     const now = JSON.stringify([group.name, group.stack, this.#modules]);
     if (now !== this.#drawn) {
       this.#drawn = now;
-      this.models.replaceChildren(h("span", { class: "title" }, "Models", h("small", {}, "say what a group means")), h("span", { class: "fixed" }, (group.models ?? []).join(", ") || "none"));
+      this.models.replaceChildren(h("span", { class: "title" }, "Models", h("small", {}, "provide the APIs")), h("span", { class: "fixed" }, (group.models ?? []).join(", ") || "none"));
       this.layers.replaceChildren(...LAYERS.map((layer) => this.#layer(...layer)));
     }
     this.#choose();
@@ -67,7 +67,7 @@ export class Stack {
   #remember() {
     const pauses = this.#group.members.filter((member) => member.pauses > 0).map((member) => member.lastPauseMicros);
     const [least, most] = [micros(Math.min(...pauses)), micros(Math.max(...pauses))];
-    const told = this.#last && pauses.length > 0 ? `Switched ${since(this.#last.time)} ago; deliveries paused for ${least === most ? most : `${least} to ${most}`}.` : "The group goes on while it switches.";
+    const told = this.#last && pauses.length > 0 ? `Switched ${since(this.#last.time)} ago; deliveries paused for ${least === most ? most : `${least} to ${most}`}.` : "The group keeps running during a switch.";
     say(this.hint, this.#group.state !== "ACTIVE" ? "Only an active group can switch." : this.button.disabled ? told : "");
   }
 
@@ -104,8 +104,8 @@ export class Stack {
     const lost = level(wanted) < level(now) ? LOST[level(wanted)] : "";
     const remove = `Remove the ${level(wanted) === 0 ? "protection" : "encryption"}`;
     const title = lost ? `${remove} of ${this.#group.name}?` : `Switch ${this.#group.name} to ${this.#name(wanted)}?`;
-    const how = `It runs on ${words(now)}, and will run on ${this.#name(wanted)}. ${members === 1 ? "Its member" : `Each of its ${members} members`} checks first whether it can; if one can’t, nothing changes. Then all change at the same place of the log. Messages wait meanwhile, usually for some milliseconds, and none is lost.`;
-    const token = level(wanted) === level(now) ? "" : "If the browser asks for a password, enter any name and a token of this node, by default from data/http-tokens.";
+    const how = `It runs on ${words(now)}, and will run on ${this.#name(wanted)}. ${members === 1 ? "Its member" : `Each of its ${members} members`} first checks that it can run the new stack; if any check fails, nothing changes. Then all members switch at the same position in the log. Deliveries pause, usually for a few milliseconds, and no message is lost.`;
+    const token = level(wanted) === level(now) ? "" : "If the browser asks for a password, enter any user name and a token of this node, by default from data/http-tokens.";
     this.#fill(title, [lost, how, token].filter(Boolean).map((text) => h("p", { class: text === lost ? "trouble" : undefined }, text)), [
       h("button", { type: "button", id: "cancel", onclick: () => this.dialog.close() }, "Cancel"),
       h("button", { type: "button", class: lost ? "primary danger" : "primary", id: "confirm", onclick: () => this.#switch(wanted) }, lost ? remove : "Switch"),
@@ -122,7 +122,7 @@ export class Stack {
     const group = this.#group;
     this.#fill(`Switching to ${words(wanted)}`, [
       h("progress", { "aria-label": "Switching" }),
-      h("p", { role: "status" }, `${plural(group.members.length, "member")} ${group.members.length === 1 ? "is" : "are"} asked, and get ready beside what runs now.`),
+      h("p", { role: "status" }, `Preparing the new stack on ${plural(group.members.length, "member")}. The current stack keeps running.`),
     ], []);
     const before = new Map(group.members.map((member) => [member.name, member.pauses ?? 0]));
     let changed;
@@ -137,12 +137,12 @@ export class Stack {
       this.form.reset();
       this.#choose();
       // After a timeout, the group may still switch.
-      this.#fill(answer && answer.status !== 504 ? "The group has not switched" : "Whether the group switches is not known yet", [h("p", { class: "trouble", role: "alert" }, sentence(why))], [close]);
+      this.#fill(answer && answer.status !== 504 ? "The group has not switched" : "The outcome of the switch is not known yet", [h("p", { class: "trouble", role: "alert" }, sentence(why))], [close]);
     } else {
       const rows = h("tbody", { id: "pauses" });
       this.#change = { before, rows, until: Date.now() + PAUSES_MILLIS };
       this.#fill(`The group runs on ${words(wanted)}`, [
-        h("p", { role: "status" }, `It changed behind entry ${count(changed.lastIndex)}, at every member. Deliveries paused for`),
+        h("p", { role: "status" }, `All members switched after entry ${count(changed.lastIndex)}. Deliveries paused for`),
         h("table", { class: "pauses" }, rows),
       ], [close]);
       this.#pauses();

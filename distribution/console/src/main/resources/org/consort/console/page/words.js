@@ -64,7 +64,7 @@ export function shortNames(names, room) {
 
 const REASONS = {
   died: "its process died",
-  silent: "nothing was heard of it any more",
+  silent: "it stopped responding",
   ejected: "its state could not be trusted",
 };
 
@@ -83,7 +83,7 @@ export function headline(group) {
     return `${group.self} has left the group`;
   }
   if (group.state === "BLOCKED") {
-    return `Blocked at ${group.self}, so messages wait`;
+    return `The group is blocked at ${group.self}`;
   }
   const leader = group.members.find((member) => member.role === "leader");
   const how = group.stack.protocol === "ring" ? "in a ring" : `in a ${group.stack.protocol}${leader ? ` led by ${leader.name}` : ", without a leader"}`;
@@ -96,7 +96,7 @@ const isLinked = (member) => member.linkTo && member.linkFrom;
 // What a member is in the group, in a word.
 export const condition = (member) => (member.suspected ? "suspected" : member.role);
 
-// "bad" if the group does not go on at this node, "doubt" if something needs a look, and "" if all is well.
+// "bad" if the group cannot make progress at this node, "doubt" if something needs attention, and "" if all is well.
 export function alarm(group) {
   if (group.state === "BLOCKED" || group.state === "LEFT") {
     return "bad";
@@ -104,14 +104,14 @@ export function alarm(group) {
   return group.state !== "ACTIVE" || group.why || group.members.some((member) => member.suspected || !isLinked(member)) ? "doubt" : "";
 }
 
-// The second line: why the group does not go on or needs a look, else the last important event, or that there is none.
+// The second line: why the group is blocked or needs attention, else the last important event, or that there is none.
 export function story(group, events, now) {
   if (group.why || group.state !== "ACTIVE") {
     return group.why && sentence(group.why);
   }
   const suspects = group.members.filter((member) => member.suspected).map((member) => member.name);
   if (suspects.length > 0) {
-    return `${list(suspects)} ${suspects.length === 1 ? "is" : "are"} suspected: nothing was heard for too long. The others will go on without, or hear of it again.`;
+    return `${list(suspects)} ${suspects.length === 1 ? "is" : "are"} suspected: no response for too long. The group excludes members that stay silent.`;
   }
   const away = group.members.filter((member) => !isLinked(member)).map((member) => member.name);
   if (away.length > 0) {
@@ -123,16 +123,16 @@ export function story(group, events, now) {
   }
   return group.members.length === 1
     ? "A second member would keep the group alive if this one were lost."
-    : "All links stand, and nobody is missing.";
+    : "All members are connected.";
 }
 
 const tells = (event) =>
   event.type === "stack" || (event.type === "view" && event.joined.length + Object.keys(event.left).length > 0);
 
 const STATES = {
-  ACTIVE: "This node takes part in the group",
+  ACTIVE: "This node became active in the group",
   BLOCKED: "The group was blocked",
-  JOINING: "This node looked for the group",
+  JOINING: "This node started looking for the group",
   LEFT: "This node left the group",
 };
 
@@ -141,7 +141,7 @@ export function event(of, when = "") {
   switch (of.type) {
     case "view": {
       const gone = Object.entries(of.left);
-      const left = gone.slice(0, LEFT_LISTED).map(([name, why]) => (why === "left" ? `${name} left in good order${when}` : `${name} left${when}: ${reason(why)}`));
+      const left = gone.slice(0, LEFT_LISTED).map(([name, why]) => (why === "left" ? `${name} left gracefully${when}` : `${name} left${when}: ${reason(why)}`));
       const joined = of.joined.length > 0 ? [`${list(of.joined)} joined${when}`] : [];
       const more = gone.length > LEFT_LISTED ? [`${gone.length - LEFT_LISTED} more left`] : [];
       return [...left, ...more, ...joined].join("; ") || `This node found ${list(of.members)}`;
@@ -149,11 +149,11 @@ export function event(of, when = "") {
     case "stack":
       return `The group switched to ${stack(of.stack)}${when}`;
     case "suspicion":
-      return of.suspected ? `${of.member} was suspected: ${of.why}` : `${of.member} was heard again`;
+      return of.suspected ? `${of.member} was suspected: ${of.why}` : `${of.member} responded again`;
     case "state":
       return STATES[of.state] + (of.why ? `: ${of.why}` : "");
     case "divergence":
-      return `What only this side had ordered is in ${of.file} (${plural(of.entries, "entry", "entries")})`;
+      return `Entries that only this side had ordered were saved in ${of.file} (${plural(of.entries, "entry", "entries")})`;
     default:
       return of.type;
   }

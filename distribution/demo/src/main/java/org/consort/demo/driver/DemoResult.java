@@ -43,7 +43,7 @@ final class DemoResult {
     void fed(LineFeeder feeder, long nanos) {
         measurements.add(String.format(
                 Locale.ROOT,
-                "throughput   %s in %.1f s: %,.1f per second, as fast as it was fed",
+                "throughput   %s in %.1f s: %,.1f per second, limited by the input rate",
                 InputText.count(feeder.size()),
                 nanos / 1e9,
                 feeder.size() / (nanos / 1e9)));
@@ -52,7 +52,7 @@ final class DemoResult {
                 "latency      from submission to decision: p50 %.2f ms, p99 %.2f ms",
                 feeder.percentileMicros(0.5) / 1000.0,
                 feeder.percentileMicros(0.99) / 1000.0));
-        measurements.add("resubmitted  " + InputText.count(feeder.resubmitted()) + " that were surely not in the log");
+        measurements.add("resubmitted  " + InputText.count(feeder.resubmitted()) + " that had not reached the log");
     }
 
     /** Whether all members reported the same history head. */
@@ -86,10 +86,10 @@ final class DemoResult {
         }
         members.add(String.format(
                 Locale.ROOT, MEMBER_ROW, "(input)", "", "", text.lines().size(), expected.substring(0, 16)));
-        check("all members have the same history, to the last change", sameHeads(all));
+        check("all members have the same history", sameHeads(all));
         check("every line is in every member's text", complete);
         check("no line was submitted to the log twice", doubles == 0);
-        check("every member's text is the input, byte for byte", equal);
+        check("every member's text matches the input, byte for byte", equal);
     }
 
     boolean isGood() {

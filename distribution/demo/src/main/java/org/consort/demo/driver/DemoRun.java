@@ -63,8 +63,8 @@ final class DemoRun implements AutoCloseable {
             server.bind(UnixDomainSocketAddress.of(workspace.socket()));
         } catch (IOException e) {
             throw new IOException(
-                    "cannot make the socket " + workspace.socket() + ": " + e.getMessage() + " (a path of at most about"
-                            + " 100 bytes, on a file system that can hold sockets)",
+                    "cannot create the socket " + workspace.socket() + ": " + e.getMessage()
+                            + " (the path must be at most about 100 bytes long, on a file system that supports sockets)",
                     e);
         }
     }
@@ -98,7 +98,7 @@ final class DemoRun implements AutoCloseable {
         long deadline = System.nanoTime() + (long) (seconds * 1e9);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new DemoFailure(what + ": not within " + seconds + " s; " + states());
+                throw new DemoFailure(what + ": timed out after " + seconds + " s; " + states());
             }
             step();
         }
@@ -125,7 +125,7 @@ final class DemoRun implements AutoCloseable {
         left.forEach(member -> member.answers().clear());
         left.forEach(member -> member.say("stay"));
         until(
-                "the members' answers that they stay",
+                "the members' confirmation that they keep running",
                 STAY_SECONDS,
                 () -> left.stream().allMatch(member -> member.answers().contains("staying")));
     }
@@ -264,7 +264,7 @@ final class DemoRun implements AutoCloseable {
             if (member.fate() != ObservedMember.Fate.KILLED
                     && !member.container().isAlive()
                     && !interrupted) {
-                throw new DemoFailure(member.name() + ": its process ended by itself; see "
+                throw new DemoFailure(member.name() + ": the process exited unexpectedly; see "
                         + member.container().home().resolve("log") + ", which ends with: "
                         + member.container().lastOutput());
             }

@@ -32,7 +32,7 @@ record InputText(String name, List<String> lines) {
         long size = Files.size(file);
         if (size > SIZE_LIMIT) {
             throw new IllegalArgumentException(file + " has " + size
-                    + " bytes; the demo keeps the whole text as state and takes up to " + SIZE_LIMIT);
+                    + " bytes; the demo keeps the whole text in memory, so the limit is " + SIZE_LIMIT);
         }
         List<String> lines =
                 List.of(Files.readString(file, StandardCharsets.ISO_8859_1).split("\n", -1));
@@ -45,7 +45,7 @@ record InputText(String name, List<String> lines) {
         for (int at = 0; at < lines.size(); at++) {
             if (lines.get(at).length() > LINE_LIMIT) {
                 throw new IllegalArgumentException(file + ", line " + (at + 1) + ": "
-                        + lines.get(at).length() + " bytes; the longest line may have " + LINE_LIMIT);
+                        + lines.get(at).length() + " bytes; the limit per line is " + LINE_LIMIT);
             }
         }
         return new InputText(String.valueOf(file.getFileName()), lines);

@@ -77,7 +77,7 @@ public final class Main {
         } catch (DemoFailure e) {
             if (run.isInterrupted()) {
                 screen.end();
-                screen.print("interrupted: stopping the containers; homes and logs stay in " + run.folder());
+                screen.print("interrupted: stopping the containers; homes and logs remain in " + run.folder());
                 return false;
             }
             result.check(String.valueOf(e.getMessage()), false);
@@ -87,7 +87,7 @@ public final class Main {
         }
         screen.end();
         result.print(screen);
-        screen.print(result.isGood() ? "all of it held" : "the demo FAILED");
+        screen.print(result.isGood() ? "all checks passed" : "the demo FAILED");
         return result.isGood();
     }
 
@@ -133,7 +133,7 @@ public final class Main {
         List<ObservedMember> left = run.members().stream()
                 .filter(member -> member.fate() == ObservedMember.Fate.UNHARMED)
                 .toList();
-        run.screen().print("the group runs on; this asks it, and this stops it:");
+        run.screen().print("the group is still running; to query it and to stop it:");
         for (ObservedMember member : left) {
             run.screen()
                     .print("  " + script + " shell --home " + member.container().home() + " group members");

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param input the text
  * @param rate lines per second; empty for a rate at which the text lasts through all faults
  * @param formSeconds how long the group may take to form; empty if that is only reported
- * @param folder where the homes are made; empty for a new temporary folder
+ * @param folder where the homes are created; empty for a new temporary folder
  * @param keepRunning whether the group is left running at the end
  * @param plain whether to print plain lines even on a terminal
  */
@@ -42,7 +42,7 @@ record Options(
                     return each;
                 }
             }
-            throw new IllegalArgumentException("--transport wants tcp or aeron, not '" + name + "'");
+            throw new IllegalArgumentException("--transport must be tcp or aeron, not '" + name + "'");
         }
 
         /** The type, as configurations name it. */
@@ -54,18 +54,18 @@ record Options(
     static final String USAGE = """
             usage: consort demo [options]
 
-            Starts containers as processes of their own, lets them form a group on this machine, and sends a text
-            through it: a line is a change of state, submitted by all members at once. Meanwhile the oldest member is killed
-            (kill -9), a new one joins, and one is paused until the others exclude it, and rejoins. At the end
-            every member must have the same history and the whole text, each line once; else the exit code is 1.
+            Starts several containers on this machine, waits until they form a group, and sends a text through it.
+            Each line is one state change, and all members submit lines at once. Meanwhile the oldest member is killed
+            (kill -9), a new member joins, and another is paused until it is excluded, and then rejoins. At the end,
+            every member must have the same history and every line exactly once. Otherwise the exit code is 1.
 
-              --members N           how many containers, 3 to 9 (3)
-              --transport NAME      what their messages travel by: tcp or aeron (tcp)
-              --input FILE          any file of lines, up to 32 MiB (Milton's Paradise Lost, 10,596 lines)
+              --members N           number of containers, 3 to 9 (3)
+              --transport NAME      the transport: tcp or aeron (tcp)
+              --input FILE          any text file, up to 32 MiB (Milton's Paradise Lost, 10,596 lines)
               --rate LINES          lines per second (so that the text lasts 12 s, at most 2000)
-              --form-within SECONDS fail if the group takes longer to form (without it the demo only tells how long)
-              --folder DIR          where the containers' homes are made (a new temporary folder)
-              --keep-running        leave the group running at the end, and say how to reach it
+              --form-within SECONDS fail if the group takes longer to form (by default, the time is only reported)
+              --folder DIR          where the containers' homes are created (a new temporary folder)
+              --keep-running        leave the group running at the end, and print how to reach it
               --plain               print plain lines, no live display
             """;
 
@@ -108,14 +108,14 @@ record Options(
 
     private static Path file(Path path) {
         if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
-            throw new IllegalArgumentException("--input: no readable file " + path.toAbsolutePath());
+            throw new IllegalArgumentException("--input: cannot read " + path.toAbsolutePath());
         }
         return path;
     }
 
     private static String value(String option, Iterator<String> words) {
         if (!words.hasNext()) {
-            throw new IllegalArgumentException(option + " wants a value");
+            throw new IllegalArgumentException(option + " requires a value");
         }
         return words.next();
     }
@@ -128,16 +128,16 @@ record Options(
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(option + " wants a number, not '" + word + "'", e);
+            throw new IllegalArgumentException(option + " must be a number, not '" + word + "'", e);
         }
         throw new IllegalArgumentException(
-                option + " wants a number from " + brief(least) + " to " + brief(most) + ", not '" + word + "'");
+                option + " must be a number from " + brief(least) + " to " + brief(most) + ", not '" + word + "'");
     }
 
     private static int whole(String option, Iterator<String> words, int least, int most) {
         double number = number(option, words, least, most);
         if (number != Math.rint(number)) {
-            throw new IllegalArgumentException(option + " wants a whole number, not " + brief(number));
+            throw new IllegalArgumentException(option + " must be an integer, not " + brief(number));
         }
         return (int) number;
     }

@@ -25,13 +25,13 @@ final class ProtocolChange {
         run.linger(STAY_SECONDS);
         all &= to("ring", "quorum", 2, members);
         run.linger(STAY_SECONDS);
-        result.check("every member changed from ring to quorum and back while lines flowed", all);
+        result.check("every member switched from ring to quorum and back under load", all);
     }
 
     private boolean to(String protocol, String from, int count, List<ObservedMember> members)
             throws InterruptedException {
         ObservedMember proposer = members.get(0);
-        run.screen().tell(proposer.name() + " proposes that the group change from " + from + " to " + protocol);
+        run.screen().tell(proposer.name() + " proposes to switch the group from " + from + " to " + protocol);
         proposer.answers().clear();
         proposer.say("stack " + protocol);
         run.until(
@@ -51,7 +51,9 @@ final class ProtocolChange {
         for (int i = 0; i < members.size(); i++) {
             Pause pause = pauses.get(i);
             result.gap(
-                    "while " + from + " gave way to " + protocol, members.get(i).name(), pause.micros());
+                    "during the switch from " + from + " to " + protocol,
+                    members.get(i).name(),
+                    pause.micros());
             run.screen()
                     .tell(members.get(i).name() + " runs on " + pause.protocol() + "; deliveries paused for "
                             + DemoResult.millis(pause.micros()));

@@ -72,7 +72,7 @@ final class Scenario {
         result.formed(seconds);
         options.formSeconds()
                 .ifPresent(most -> result.check(
-                        String.format(Locale.ROOT, "the ring formed in %.2f s, at most %.1f s", seconds, most),
+                        String.format(Locale.ROOT, "the ring formed in %.2f s; the limit is %.1f s", seconds, most),
                         seconds <= most,
                         slowMachine()));
     }
@@ -92,7 +92,7 @@ final class Scenario {
                         .filter(member.view().self()::equals)
                         .isPresent())
                 .findFirst()
-                .orElseThrow(() -> new DemoFailure("nobody is the oldest member"));
+                .orElseThrow(() -> new DemoFailure("there is no oldest member"));
         String identity = oldest.view().self();
         long at = wallMicros();
         screen.tell("kill -9 " + oldest.container().pid() + ": " + oldest.name() + ", the oldest member");
@@ -116,11 +116,11 @@ final class Scenario {
         run.doubt(dead);
         int doubtful = run.unsure();
         int missingBefore = run.missing();
-        run.until("the fate of the lines of " + dead.name(), TIMEOUT_SECONDS, () -> run.unsure() == 0);
+        run.until("the outcome of the lines submitted by " + dead.name(), TIMEOUT_SECONDS, () -> run.unsure() == 0);
         int missing = run.missing() - missingBefore;
         screen.tell(String.format(
                 Locale.ROOT,
-                "%s had not answered for %s: the log has %,d of them, %,d go out again",
+                "%s had not confirmed %s: %,d are in the log, %,d will be resubmitted",
                 dead.name(),
                 InputText.count(doubtful),
                 doubtful - missing,
@@ -134,7 +134,7 @@ final class Scenario {
         run.until(joiner.name() + " in the group", TIMEOUT_SECONDS, joiner::isUp);
         screen.tell(String.format(
                 Locale.ROOT,
-                "%s joined and adopted the state, %.2f s after its start",
+                "%s joined and received the state, %.2f s after its start",
                 joiner.name(),
                 (System.nanoTime() - began) / 1e9));
     }
@@ -155,7 +155,7 @@ final class Scenario {
                 () -> others.stream().noneMatch(member -> member.view().has(identity)));
         screen.tell(String.format(
                 Locale.ROOT,
-                "after %.2f s of silence the others went on without %s",
+                "after %.2f s of silence the others continued without %s",
                 (wallMicros() - at) / 1e6,
                 paused.name()));
         run.linger(AFTER_MICROS / 1e6);
@@ -204,8 +204,8 @@ final class Scenario {
 
     private void feedUntil(double part, double ceiling) throws InterruptedException {
         run.feeder().feedUpTo(ceiling);
-        screen.tell("feeding " + text.name() + ", "
-                + InputText.count(text.lines().size()) + ", a change of state each, from all members");
+        screen.tell("submitting " + text.name() + ", "
+                + InputText.count(text.lines().size()) + ", one state change per line, from all members");
         run.until("the first lines", TIMEOUT_SECONDS, () -> part() >= part);
     }
 

@@ -74,8 +74,7 @@ public final class ApiClient {
      */
     public static Optional<String> token(Path file) throws IOException {
         if (!Files.isReadable(file)) {
-            throw new IOException(
-                    "the token is in " + file + ", which you can't read: ask its owner, or say --token FILE");
+            throw new IOException("cannot read the token in " + file + ": ask the file's owner, or use --token FILE");
         }
         Optional<String> first = TextFile.read(file)
                 .lines()
@@ -85,7 +84,7 @@ public final class ApiClient {
                 .map(line -> line.substring(line.indexOf('=') + 1).trim())
                 .findFirst();
         if (first.isEmpty()) {
-            throw new IOException("no line NAME = TOKEN in " + file);
+            throw new IOException("no NAME = TOKEN line in " + file);
         }
         return first;
     }
@@ -107,10 +106,10 @@ public final class ApiClient {
     public Answer send(String method, String path, Optional<byte[]> body) throws IOException {
         URI address = URI.create(root + path);
         if (address.getAuthority() == null || address.getAuthority().startsWith(":")) {
-            throw new IOException("the address names no host: say HOST:PORT");
+            throw new IOException("the address has no host: use HOST:PORT");
         }
         if (address.getPort() > MOST_PORT) {
-            throw new IOException("there is no port " + address.getPort());
+            throw new IOException("invalid port " + address.getPort());
         }
         if (localTokens.isPresent()) {
             return new LocalRequest(method, address, token.orElseThrow())
@@ -118,7 +117,7 @@ public final class ApiClient {
         }
         URLConnection opened = address.toURL().openConnection();
         if (!(opened instanceof HttpURLConnection connection)) {
-            throw new IOException("'" + root + "' is no address of HTTP");
+            throw new IOException("'" + root + "' is not an HTTP address");
         }
         connection.setRequestMethod(method);
         connection.setConnectTimeout(CONNECT_MILLIS);

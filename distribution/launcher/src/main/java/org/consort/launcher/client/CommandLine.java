@@ -44,10 +44,10 @@ public final class CommandLine {
             throw new IllegalArgumentException("unknown option '" + name + "'"
                     + (names.isEmpty()
                             ? ""
-                            : "; nearest known: "
+                            : "; closest match: "
                                     + NameSuggestions.to(name, names).get(0)));
         } else if (equals < 0 && !rest.hasNext()) {
-            throw new IllegalArgumentException(name + " wants a value");
+            throw new IllegalArgumentException(name + " requires a value");
         } else {
             options.put(name, equals < 0 ? rest.next() : word.substring(equals + 1));
         }
@@ -74,7 +74,7 @@ public final class CommandLine {
                 return Integer.parseInt(text);
             }
             throw new IllegalArgumentException(
-                    option + " wants a whole number from " + least + " to " + most + ", not '" + text + "'");
+                    option + " must be an integer from " + least + " to " + most + ", not '" + text + "'");
         });
     }
 

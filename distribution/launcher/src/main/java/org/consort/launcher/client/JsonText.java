@@ -29,14 +29,14 @@ public final class JsonText {
         JsonText json = new JsonText(text);
         Object value = json.value(0);
         if (json.next() != 0) {
-            throw json.wrong("the end");
+            throw json.wrong("the end of the input");
         }
         return value;
     }
 
     private Object value(int depth) {
         if (depth > DEPTH_LIMIT) {
-            throw wrong("less depth");
+            throw wrong("less nesting");
         }
         return switch (next()) {
             case '{' -> object(depth);
@@ -142,7 +142,7 @@ public final class JsonText {
     }
 
     private IllegalArgumentException wrong(String wanted) {
-        return new IllegalArgumentException("no JSON: " + wanted + " is missing at character " + at);
+        return new IllegalArgumentException("invalid JSON: expected " + wanted + " at character " + at);
     }
 
     /** Writes a value. Other types are written as strings. */

@@ -32,8 +32,9 @@ record LocalRequest(String method, URI address, String token) {
             socket.setTcpNoDelay(true);
             Optional<String> stranger = PortOwner.stranger(socket.getPort(), socket.getLocalPort(), tokens);
             if (stranger.isPresent()) {
-                throw new IOException("the port is in use by a process of another user, uid " + stranger.get()
-                        + ", which gets no token: end that process, or set another 'port' in etc/org.consort.http.cfg");
+                throw new IOException(
+                        "the port is in use by a process of another user (uid " + stranger.get()
+                                + "), so the token was not sent: stop that process, or set another 'port' in etc/org.consort.http.cfg");
             }
             // In HTTP/1.0, the response is not chunked.
             String head = method + " " + url.getFile() + " HTTP/1.0\r\nHost: " + url.getAuthority()

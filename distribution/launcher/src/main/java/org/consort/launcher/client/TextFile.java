@@ -31,7 +31,8 @@ public final class TextFile {
         try {
             properties.load(new StringReader(read(file)));
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " can't be read: " + e.getMessage() + " Write a backslash as two of them", e);
+            throw new IOException(
+                    file + " can't be read: " + e.getMessage() + " Write each backslash as two backslashes", e);
         }
         if (properties.toString().contains("\ufffd")) {
             throw new IOException(file + " has a setting that is not UTF-8: save it as UTF-8");

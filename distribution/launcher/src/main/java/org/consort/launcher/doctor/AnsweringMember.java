@@ -36,10 +36,11 @@ record AnsweringMember(MemberId id, String address) {
                 time().stream().map(there -> there - now).findFirst().orElse(0));
         long behind = time().stream().map(there -> now - there).findFirst().orElse(0);
         if (ahead > CLOCK_MILLIS || behind > CLOCK_MILLIS) {
-            found.add(new Finding(
-                    "the clock of " + id.name() + " is " + Math.max(ahead, behind) / 1000 + " s "
-                            + (ahead > CLOCK_MILLIS ? "ahead of" : "behind") + " this machine's",
-                    "synchronise both by NTP: certificates, logs and the order of a node's incarnations depend on it"));
+            found.add(
+                    new Finding(
+                            "the clock of " + id.name() + " is " + Math.max(ahead, behind) / 1000 + " s "
+                                    + (ahead > CLOCK_MILLIS ? "ahead of" : "behind") + " this machine's clock",
+                            "synchronise both clocks with NTP: certificates, logs and the order of a node's incarnations depend on them"));
         }
         if (!node.runs()) {
             twin(node, group).ifPresent(found::add);
@@ -86,9 +87,8 @@ record AnsweringMember(MemberId id, String address) {
                                 && seeds.stream().noneMatch(String.valueOf(member.get("addresses"))::contains))
                         .findFirst()
                         .map(each -> new Finding(
-                                "group '" + group.name() + "' has a member '" + node.name()
-                                        + "' already, and that is not this node",
-                                "give this one a name of its own in etc/org.consort.node.cfg; if it is this node's previous incarnation,"
+                                "group '" + group.name() + "' already has another member named '" + node.name() + "'",
+                                "give this node a unique name in etc/org.consort.node.cfg; if that member is this node's previous incarnation,"
                                         + " wait until the group has excluded it"));
             }
         } catch (IOException | IllegalArgumentException e) {

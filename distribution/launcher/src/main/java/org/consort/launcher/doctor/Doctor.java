@@ -25,8 +25,8 @@ public final class Doctor {
     private static final String USAGE = """
             usage: consort doctor [--home DIR]
 
-            Looks at a node, whether it runs or not: its configuration, secrets, port, clock, and who answers at its seeds. It changes nothing, and no group
-            notices. Exit code 0: nothing found, 1: something is wrong, 2: there is no such home.
+            Checks a running or stopped node: its configuration, secrets, port, clock and seeds. It changes nothing and does not disturb any group.
+            Exit code 0: no problems found, 1: problems found, 2: no such home.
             """;
 
     private Doctor() {}
@@ -49,17 +49,17 @@ public final class Doctor {
             CommandLine line = new CommandLine(given, List.of("--home DIR"));
             if (!line.others().isEmpty()) {
                 throw new IllegalArgumentException(
-                        "too many words: '" + line.others().get(0) + "'");
+                        "unexpected argument '" + line.others().get(0) + "'");
             }
             Path home = Path.of(line.value("--home").orElse(System.getProperty("consort.default.home", "")))
                     .toAbsolutePath()
                     .normalize();
             if (!new EtcFolder(home).isThere()) {
-                throw new IllegalArgumentException("no container's home in " + home + ": name one by --home DIR");
+                throw new IllegalArgumentException("no container home in " + home + ": specify one with --home DIR");
             }
             if (Files.exists(home.resolve("run")) && !Files.isExecutable(home.resolve("run"))) {
                 throw new IllegalArgumentException(
-                        home + " belongs to somebody else: only its owner can examine the container");
+                        home + " belongs to another user: only its owner can examine the container");
             }
             return examine(home);
         } catch (IllegalArgumentException | IOException e) {
@@ -77,7 +77,7 @@ public final class Doctor {
         Optional<ProcessHandle> process = ContainerProcess.in(home);
         CheckedNode node = CheckedNode.of(home, process);
         System.out.println("node '" + node.name() + "' in " + home
-                + process.map(running -> " runs, pid " + running.pid()).orElse(" does not run"));
+                + process.map(running -> " is running, pid " + running.pid()).orElse(" is not running"));
         Set<Finding> found = new LinkedHashSet<>();
         if (node.runs()) {
             Path base = Path.of(System.getProperty("consort.base", ""));
@@ -90,7 +90,7 @@ public final class Doctor {
         found.forEach(Doctor::print);
         if (found.isEmpty()) {
             System.out.println(
-                    node.runs() ? "it is well" : "nothing keeps it from starting: consort start --home " + home);
+                    node.runs() ? "no problems found" : "no problems found; to start it: consort start --home " + home);
         }
         return found.isEmpty() ? OK : ILL;
     }

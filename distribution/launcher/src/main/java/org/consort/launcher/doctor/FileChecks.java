@@ -121,7 +121,7 @@ final class FileChecks {
             } catch (SAXException | ParserConfigurationException e) {
                 found.add(new Finding(
                         "etc/logback.xml can't be read, so the container logs nothing: " + e.getMessage(),
-                        "correct it, or take that of the distribution"));
+                        "correct it, or copy the one from the distribution"));
             }
         }
     }
@@ -130,20 +130,20 @@ final class FileChecks {
         if (node.name().isEmpty()) {
             found.add(new Finding(
                     "the node has no name",
-                    "write 'name = NAME' into etc/org.consort.node.cfg, unlike that of any other node"));
+                    "set 'name = NAME' in etc/org.consort.node.cfg; each node needs a unique name"));
         }
         if (node.groups().isEmpty()) {
             found.add(new Finding(
                     "no group is configured",
-                    "write etc/org.consort.group-NAME.cfg; the one of the distribution's etc is an example"));
+                    "create etc/org.consort.group-NAME.cfg; the distribution's etc folder has an example"));
         }
         for (CheckedNode.Group group : node.groups()) {
             if (!node.transports().containsKey(group.transport())) {
                 found.add(new Finding(
-                        "group '" + group.name() + "' is to run on transport '" + group.transport()
-                                + "', which this node has not; it has "
+                        "group '" + group.name() + "' uses transport '" + group.transport()
+                                + "', which is not configured on this node; configured transports: "
                                 + String.join(", ", node.transports().keySet()),
-                        "write etc/org.consort.transport." + group.transport()
+                        "create etc/org.consort.transport." + group.transport()
                                 + "-main.cfg, or correct 'transport' in etc/" + group.file() + ".cfg"));
             }
         }
@@ -169,15 +169,15 @@ final class FileChecks {
             return;
         }
         Path file = node.home().resolve(value);
-        String named = "'" + key + "' of etc/" + pid + ".cfg is " + file + ", which ";
+        String named = "'" + key + "' in etc/" + pid + ".cfg is " + file + ", which ";
         if (!Files.isReadable(file)) {
             found.add(new Finding(
-                    named + (Files.exists(file) ? "you can't read" : "is not there"),
-                    "put the file there, the same as at the other members, owned by who runs the container"));
+                    named + (Files.exists(file) ? "you can't read" : "does not exist"),
+                    "copy the file from another member, and make the container's user its owner"));
         } else if (!key.equals("tls.keystore")
                 && Files.getFileStore(file).supportsFileAttributeView("posix")
                 && Files.getPosixFilePermissions(file).stream().anyMatch(OF_OTHERS::contains)) {
-            found.add(new Finding(named + "others can read or change", "chmod 600 " + file));
+            found.add(new Finding(named + "other users can read or change", "chmod 600 " + file));
         }
     }
 
@@ -191,12 +191,12 @@ final class FileChecks {
                     .filter(seed -> !isLoopback(seed))
                     .toList();
             if (port != null && isLoopback(port.host()) && !far.isEmpty()) {
-                found.add(new Finding(
-                        "other machines can't reach this node: it listens on " + port.host() + ", and group '"
-                                + group.name() + "' has seeds elsewhere: " + String.join(", ", far),
-                        "set 'bind' in etc/" + port.file()
-                                + ".cfg to an address of this machine that they can dial, and protect the group"
-                                + " (docs/security-levels.md)"));
+                found.add(
+                        new Finding(
+                                "other machines can't reach this node: it listens on " + port.host() + ", but group '"
+                                        + group.name() + "' has seeds on other machines: " + String.join(", ", far),
+                                "set 'bind' in etc/" + port.file()
+                                        + ".cfg to an address of this machine that they can reach, and protect the group (docs/security-levels.md)"));
             }
         }
     }
@@ -215,8 +215,9 @@ final class FileChecks {
         if (ahead > CLOCK_MILLIS) {
             found.add(
                     new Finding(
-                            "this machine's clock went back: the log was written " + ahead / 1000 + " s in the future",
-                            "set the clock by NTP. Until it has passed that time, others may take this node for an older incarnation of itself"));
+                            "this machine's clock was set back: the log was last written " + ahead / 1000
+                                    + " s in the future",
+                            "set the clock with NTP. Until it passes that time, other members may mistake this node for an older incarnation"));
         }
     }
 }

@@ -47,7 +47,7 @@ final class NetworkChecks {
 
     void make() throws IOException, InterruptedException {
         if (!node.runs()) {
-            node.transports().values().forEach(port -> tryPort(port, ", and in the seeds of all"));
+            node.transports().values().forEach(port -> tryPort(port, ", and update the seeds on all nodes"));
             node.http().ifPresent(port -> tryPort(port, ""));
         }
         for (CheckedNode.Group group : node.groups()) {
@@ -71,11 +71,11 @@ final class NetworkChecks {
             }
             found.add(new Finding(
                     "the node can't listen on " + port.host() + ":" + port.number() + ": "
-                            + (isTaken ? "another process has that port" : e.getMessage()),
+                            + (isTaken ? "another process is using that port" : e.getMessage()),
                     isTaken
                             ? "'ss -" + (port.isOfDatagrams() ? 'u' : 't') + "lnp sport = :" + port.number()
-                                    + "' tells which; stop it, or set another 'port' in etc/" + port.file()
-                                    + ".cfg" + whereElse
+                                    + "' shows which one; stop it, or set another 'port' in etc/" + port.file() + ".cfg"
+                                    + whereElse
                             : "set 'bind' in etc/" + port.file() + ".cfg to an address of this machine"));
         }
     }
@@ -110,7 +110,7 @@ final class NetworkChecks {
         Optional<TransportFactory> factory = factory(port.type());
         if (factory.isEmpty()) {
             found.add(new Finding(
-                    "nothing here makes transports of the type '" + port.type() + "'",
+                    "no installed bundle provides the transport type '" + port.type() + "'",
                     "put its bundle into deploy/, or rename etc/" + port.file() + ".cfg"));
             return;
         }
@@ -140,10 +140,10 @@ final class NetworkChecks {
                 && !"always".equals(group.settings().get("found"))) {
             found.add(new Finding(
                     "no other node of group '" + group.name()
-                            + "' runs, and this one would wait for them: only the node of the first seed, "
+                            + "' is running, and this node would wait for one: only the node at the first seed, "
                             + seeds.iterator().next() + ", founds the group",
-                    "start that one first, or correct 'seeds' in etc/" + group.file()
-                            + ".cfg if nobody is to be there"));
+                    "start that node first, or correct 'seeds' in etc/" + group.file()
+                            + ".cfg if there is no such node"));
         }
     }
 
@@ -175,27 +175,28 @@ final class NetworkChecks {
         reply.refusal().ifPresent(refusal -> {
             String there = "at " + address + " ";
             switch (refusal) {
-                case NOBODY -> outcomes.add(there + "nobody listens");
-                case NO_SUCH_GROUP -> outcomes.add(there + "is a node that is not in group '" + group.name() + "'");
+                case NOBODY -> outcomes.add(there + "nothing is listening");
+                case NO_SUCH_GROUP ->
+                    outcomes.add(there + "there is a node that is not in group '" + group.name() + "'");
                 case SAME_NAME ->
                     found.add(new Finding(
-                            there + "is another node with the name '" + node.name()
-                                    + "', so the group lets only one of them in",
-                            "give this one a name of its own in etc/org.consort.node.cfg"));
+                            there + "there is another node named '" + node.name()
+                                    + "', and the group admits only one of them",
+                            "give this node a unique name in etc/org.consort.node.cfg"));
                 case SILENT ->
-                    found.add(
-                            new Finding(
-                                    "no answer from the seed " + address + ": " + reply.why(),
-                                    "a cut network, a firewall, or a machine or process that hangs. The group may be behind it, so a node"
-                                            + " that is not in the group founds none. If the machine is gone for good, take it out of 'seeds' at such nodes"));
+                    found.add(new Finding(
+                            "no answer from the seed " + address + ": " + reply.why(),
+                            "check for a network partition, a firewall, or a hung machine or process. The group may be running there,"
+                                    + " so a node that has not joined does not found a new one. If the machine is permanently gone,"
+                                    + " remove it from 'seeds' on those nodes"));
                 case NO_ADDRESS ->
                     found.add(new Finding(
                             "in 'seeds', " + reply.why(), "correct 'seeds' in etc/" + group.file() + ".cfg"));
                 case INCOMPATIBLE ->
-                    found.add(
-                            new Finding(
-                                    "the node at " + address + " does not understand this one: " + reply.why(),
-                                    "name the port of a node's transport in 'seeds', not that of HTTP; bring both to the same version, and have TLS at all or none"));
+                    found.add(new Finding(
+                            "the node at " + address + " is not compatible with this one: " + reply.why(),
+                            "use the node's transport port in 'seeds', not its HTTP port; run the same version on both nodes;"
+                                    + " and enable TLS on all nodes or on none"));
                 case DENIED -> denied(group, address);
                 case SELF, OTHER_MEMBER -> outcomes.add(there + reply.why());
             }
@@ -204,12 +205,12 @@ final class NetworkChecks {
 
     private void denied(CheckedNode.Group group, String address) {
         found.add(new Finding(
-                "the node at " + address + " does not let this one in: "
+                "the node at " + address + " denies this node access: "
                         + (group.isProtected()
-                                ? "it has another secret or security level for group '" + group.name() + "'"
+                                ? "it has a different secret or security level for group '" + group.name() + "'"
                                 : "it protects group '" + group.name()
-                                        + "', or wants a certificate, and this node has no 'security'"),
-                "have the same 'security' and secrets in etc/" + group.file()
-                        + ".cfg as the other members: docs/security-levels.md"));
+                                        + "' or requires a certificate, and this node has no 'security' setting"),
+                "use the same 'security' and secrets in etc/" + group.file()
+                        + ".cfg as the other members: see docs/security-levels.md"));
     }
 }

@@ -13,26 +13,31 @@ final class RunningChecks {
 
     /** Part of a reason, and the remedy for it. The first match is used. */
     private static final List<List<String>> REMEDIES = List.of(
-            List.of("own name", "give each node a name of its own, in etc/org.consort.node.cfg"),
-            List.of("wire version", "bring both nodes to the same version: put the newer bundles into deploy/"),
-            List.of("does not believe", "have the same secret and level at all members: docs/security-levels.md"),
-            List.of("another security level", "have the same secret and level at all members: docs/security-levels.md"),
+            List.of("own name", "give each node a unique name in etc/org.consort.node.cfg"),
+            List.of("wire version", "run the same version on both nodes: put the newer bundles into deploy/"),
+            List.of(
+                    "does not believe",
+                    "use the same secret and security level on all members: see docs/security-levels.md"),
+            List.of(
+                    "another security level",
+                    "use the same secret and security level on all members: see docs/security-levels.md"),
             List.of(
                     "not the first seed",
-                    "start the node whose address is the first seed, or put another first everywhere"),
+                    "start the node whose address is the first seed, or change the first seed on all nodes"),
             List.of(
                     "org.consort.http: waits for org.osgi",
                     "wait: the HTTP server starts when the groups have formed, or after ten seconds"),
-            List.of("opens when the groups have formed", "wait: that takes ten seconds at most"),
+            List.of("opens when the groups have formed", "wait: this takes at most ten seconds"),
             List.of(
                     "waits for",
-                    "the part that it waits for is missing: put its bundle into deploy/, or its configuration into etc/"),
+                    "the component that it waits for is missing: put its bundle into deploy/, or its configuration into etc/"),
             List.of(
                     "can't be written",
-                    "let the container's user write to etc/, or free its disk. If the files come from elsewhere, such as a config map, change them there"),
-            List.of("is for nobody", "rename the file; docs/operations.md lists the names"));
+                    "give the container's user write access to etc/, or free some disk space. If the files come from elsewhere,"
+                            + " such as a config map, change them there"),
+            List.of("is not used by any component", "rename the file; docs/operations.md lists the names"));
 
-    private static final String OTHER = "the reason names what is missing; log/consort.log has more";
+    private static final String OTHER = "see log/consort.log for details";
 
     private RunningChecks() {}
 

@@ -73,7 +73,7 @@ record Command(String usage, String request, String shown, String body) {
         }
         if (at < words.size()) {
             throw new IllegalArgumentException(
-                    "too many words: '" + words.get(at) + "'; words with blanks between them need quotes");
+                    "unexpected argument '" + words.get(at) + "'; put quotes around an argument that contains spaces");
         }
         return bound;
     }

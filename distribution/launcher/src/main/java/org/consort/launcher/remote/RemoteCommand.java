@@ -28,10 +28,10 @@ public final class RemoteCommand {
     private static final List<String> OF_SCRIPT = List.of(
             "create", "start", "run", "stop", "status", "shell", "doctor", "sandbox", "demo", "prepare", "help");
     private static final String OPTIONS = """
-            --at HOST:PORT is the node's HTTP API, and --token FILE has a token for it, if it wants one. Without them it is the node in
-            --home DIR, CONSORT_HOME or the distribution. GROUP may be left out where the node is in one group only. --json prints the answer as
-            it came; --watch asks again each second, until a key is pressed. A text '-' is read from standard input.
-            Exit code 0: done, 1: refused or failed, 2: wrong words, or no answer.
+            --at HOST:PORT is the address of the node's HTTP API. --token FILE contains a token, if the node requires one. The default is the node in
+            --home DIR, CONSORT_HOME or the distribution. GROUP is optional if the node is in only one group. --json prints the raw response.
+            --watch repeats the command every second until you press a key. Use '-' as a text to read it from standard input.
+            Exit code 0: success, 1: refused or failed, 2: invalid arguments or no answer.
 
             For example: consort group members --at 10.0.0.1:7880 --token ./token --watch
             """;
@@ -56,8 +56,8 @@ public final class RemoteCommand {
             String verb = given.get(0);
             List<Command> alike = CommandCatalogue.of(verb);
             if (alike.isEmpty()) {
-                throw new IllegalArgumentException("unknown verb '" + verb + "'; nearest known: " + nearestVerb(verb)
-                        + ". 'consort help' lists them");
+                throw new IllegalArgumentException("unknown command '" + verb + "'; closest match: " + nearestVerb(verb)
+                        + ". 'consort help' lists all commands");
             }
             if (given.contains("--help") || given.contains("-h")) {
                 alike.forEach(command -> System.out.println("consort " + command.usage()));
@@ -98,10 +98,10 @@ public final class RemoteCommand {
         }
         List<String> known =
                 alike.stream().map(command -> command.verbs().get(1)).toList();
-        throw new IllegalArgumentException("'" + given.get(0) + "' wants one of " + String.join(", ", known)
+        throw new IllegalArgumentException("'" + given.get(0) + "' requires one of " + String.join(", ", known)
                 + (second.isEmpty() || second.startsWith("-")
                         ? ""
-                        : "; nearest to '" + second + "': "
+                        : "; closest match for '" + second + "': "
                                 + NameSuggestions.to(second, known).get(0)));
     }
 
@@ -116,7 +116,7 @@ public final class RemoteCommand {
         return new EtcFolder(home)
                 .api()
                 .orElseThrow(() -> new IOException("no HTTP API is configured in " + home
-                        + " (etc/org.consort.http.cfg): name a node by --at HOST:PORT or --home DIR"));
+                        + " (etc/org.consort.http.cfg): specify a node with --at HOST:PORT or --home DIR"));
     }
 
     private int answer() throws IOException {
@@ -124,7 +124,7 @@ public final class RemoteCommand {
             return ask();
         }
         if (!command.method().equals("GET")) {
-            throw new IllegalArgumentException(WatchOption.OPTION + " goes with what only looks");
+            throw new IllegalArgumentException(WatchOption.OPTION + " works only with read-only commands");
         }
         return WatchOption.until(Terminal.find(), this::ask);
     }
@@ -132,7 +132,7 @@ public final class RemoteCommand {
     private int ask() throws IOException {
         if (command.options().contains(FORCE) && !line.has(FORCE)) {
             throw new IllegalArgumentException(
-                    "what it holds would be lost, at all members: say " + FORCE + " if that is wanted");
+                    "its contents would be lost on all members: add " + FORCE + " to confirm");
         }
         Map<String, Object> bound = new LinkedHashMap<>(command.bind(line.others()));
         for (String option : command.options()) {
@@ -170,7 +170,7 @@ public final class RemoteCommand {
         } catch (IOException e) {
             throw new IOException(
                     "no answer from " + api.root() + " (" + e.getMessage()
-                            + "): is the node running, and is that its address? 'consort doctor' finds out",
+                            + "): check that the node is running at that address, or run 'consort doctor'",
                     e);
         }
     }
@@ -187,8 +187,8 @@ public final class RemoteCommand {
         if (names.size() != 1) {
             throw new IllegalArgumentException(
                     names.isEmpty()
-                            ? "the node is in no group: 'consort status' there tells why"
-                            : "say which group, by --group: " + String.join(", ", names));
+                            ? "the node is not in any group: run 'consort status' there to see why"
+                            : "specify a group with --group: " + String.join(", ", names));
         }
         return names.get(0);
     }
@@ -201,6 +201,6 @@ public final class RemoteCommand {
                 && problem.get("detail") instanceof String detail) {
             told = detail;
         }
-        return told + (answer.status() == 401 ? " (--token FILE has one)" : "");
+        return told + (answer.status() == 401 ? " (pass one with --token FILE)" : "");
     }
 }

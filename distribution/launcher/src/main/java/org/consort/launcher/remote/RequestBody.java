@@ -62,7 +62,7 @@ record RequestBody(Map<String, Object> given) {
         try {
             return new BigDecimal(value.toString());
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(name + " has to be a number, not '" + value + "'", e);
+            throw new IllegalArgumentException(name + " must be a number, not '" + value + "'", e);
         }
     }
 }

@@ -81,13 +81,13 @@ final class MemberLauncher {
                     if (!each.getValue().isAlive()) {
                         takeBack();
                         throw new IOException(each.getKey().name()
-                                + " ended while it started, and the others were stopped again. Its last output:"
+                                + " exited during startup, so the other members were stopped. Its last output:"
                                 + System.lineSeparator() + lastOutput(each.getKey()));
                     }
                 }
                 if (System.nanoTime() > deadlineNanos) {
-                    throw new IOException(member.name() + " does not see all others after " + seconds
-                            + " s. They are still running; this shows why:" + System.lineSeparator() + "  "
+                    throw new IOException(member.name() + " does not see all other members after " + seconds
+                            + " s. They are still running; to find the cause, run:" + System.lineSeparator() + "  "
                             + System.getProperty("consort.command", "consort") + " doctor --home " + member.home());
                 }
                 LockSupport.parkNanos(LOOK_NANOS);

@@ -30,8 +30,8 @@ public final class Sandbox {
             usage: consort sandbox [start] [--members N] [--transport tcp|aeron] [--folder DIR] [--wait SECONDS]
                    consort sandbox status|stop [--folder DIR]
 
-            Starts a group of containers on this machine, to try things with, and leaves them running. Each has a home of its own in
-            ./sandbox, with its configuration and logs. Said again, it starts what does not run any more.
+            Starts a group of containers on this machine for experiments, and leaves them running. Each has its own home in
+            ./sandbox, with its configuration and logs. Run the command again to restart members that have stopped.
             """;
 
     private final Path folder;
@@ -56,7 +56,7 @@ public final class Sandbox {
                     new CommandLine(all, List.of("--members N", "--transport NAME", "--folder DIR", "--wait SECONDS"));
             System.exit(new Sandbox(line).run());
         } catch (IllegalArgumentException e) {
-            System.err.println("consort sandbox: " + e.getMessage() + "; 'consort sandbox --help' tells more");
+            System.err.println("consort sandbox: " + e.getMessage() + "; see 'consort sandbox --help'");
             System.exit(WRONG);
         } catch (IOException e) {
             System.err.println("consort sandbox: " + e.getMessage());
@@ -68,14 +68,14 @@ public final class Sandbox {
         List<String> verbs = line.others();
         String verb = verbs.isEmpty() ? "start" : verbs.get(0);
         if (verbs.size() > 1) {
-            throw new IllegalArgumentException("too many words: '" + verbs.get(1) + "'");
+            throw new IllegalArgumentException("unexpected argument '" + verbs.get(1) + "'");
         }
         return switch (verb) {
             case "start" -> start();
             case "status" -> report.status(members());
             case "stop" -> stop();
             default ->
-                throw new IllegalArgumentException("no verb '" + verb + "'; nearest: "
+                throw new IllegalArgumentException("unknown subcommand '" + verb + "'; closest match: "
                         + NameSuggestions.to(verb, List.of("start", "status", "stop"))
                                 .get(0));
         };
@@ -97,7 +97,7 @@ public final class Sandbox {
     private int start() throws IOException, InterruptedException {
         String transport = line.value("--transport").orElse("tcp");
         if (!List.of("tcp", "aeron").contains(transport)) {
-            throw new IllegalArgumentException("--transport wants tcp or aeron, not '" + transport + "'");
+            throw new IllegalArgumentException("--transport must be tcp or aeron, not '" + transport + "'");
         }
         int there = members().size();
         int members = line.number("--members", 1, MOST_MEMBERS).orElse(there == 0 ? USUAL_MEMBERS : there);
@@ -111,14 +111,14 @@ public final class Sandbox {
         }
         MemberLauncher launcher = new MemberLauncher(base, sandboxMembers);
         if (!launcher.isNeeded()) {
-            System.out.println("the sandbox runs already:");
+            System.out.println("the sandbox is already running:");
             return report.status(sandboxMembers);
         }
         long began = System.nanoTime();
         System.out.println("starting " + launcher.names() + " in " + folder + " ...");
         launcher.run(line.number("--wait", 1, 3600).orElse(USUAL_WAIT_SECONDS));
         System.out.printf(
-                "a group of %d stands after %.1f s%n%n", sandboxMembers.size(), (System.nanoTime() - began) / 1e9);
+                "a group of %d formed in %.1f s%n%n", sandboxMembers.size(), (System.nanoTime() - began) / 1e9);
         report.welcome(sandboxMembers);
         if (there == 0 && Terminal.find().isPresent()) {
             Browser.at(System.getenv(), System.getProperty("os.name", ""))
@@ -139,15 +139,15 @@ public final class Sandbox {
             gone.get(STOP_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             running.stream().filter(ProcessHandle::isAlive).forEach(each -> {
-                System.out.println("killing pid " + each.pid() + ": it did not stop in " + STOP_SECONDS + " s");
+                System.out.println("killing pid " + each.pid() + ": it did not stop within " + STOP_SECONDS + " s");
                 each.destroyForcibly();
             });
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the end of a process never fails: " + e.getCause(), e);
+            throw new IllegalStateException("cannot wait for a process to exit: " + e.getCause(), e);
         }
         System.out.println(
                 running.isEmpty()
-                        ? "no sandbox runs in " + folder
+                        ? "no sandbox is running in " + folder
                         : "stopped; homes and logs are in " + folder + ", which you may delete");
         return OK;
     }

@@ -63,7 +63,7 @@ record SandboxMember(String name, Path home) {
         return etc().startingWith("org.consort.transport.").stream()
                 .findFirst()
                 .orElseThrow(() -> new IOException("no transport is configured in " + home.resolve("etc")
-                        + ": delete the folder, and it is created again"));
+                        + ": delete the folder to have it recreated"));
     }
 
     /** Assigns ports: its previous ones if they are free, else the ones for its number, else any. */

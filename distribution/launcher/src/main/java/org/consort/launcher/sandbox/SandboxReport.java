@@ -31,7 +31,7 @@ record SandboxReport(String command, Path folder) {
         System.out.println("  " + command + " submit hello --home " + place(last));
         System.out.println("  " + command + " stack set quorum --home " + place(first));
         System.out.println();
-        System.out.println("'" + command + " sandbox stop" + option() + "' ends it");
+        System.out.println("'" + command + " sandbox stop" + option() + "' stops it");
     }
 
     /** Prints the state of all members. Returns exit code 0 if all are in one group, 1 if none runs, and 2 if something is wrong. */
@@ -50,7 +50,7 @@ record SandboxReport(String command, Path folder) {
         }
         if (running == 0) {
             System.out.println(
-                    "no sandbox runs in " + folder + "; '" + command + " sandbox" + option() + "' starts one");
+                    "no sandbox is running in " + folder + "; '" + command + " sandbox" + option() + "' starts one");
             return 1;
         }
         table.print(System.out);

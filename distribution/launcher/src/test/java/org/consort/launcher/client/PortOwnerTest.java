@@ -65,7 +65,7 @@ class PortOwnerTest {
 
             IOException refusal = assertThrows(IOException.class, () -> client.send("GET", "/", Optional.empty()));
 
-            assertTrue(refusal.toString().contains("another user, uid 65534"), refusal::toString);
+            assertTrue(refusal.toString().contains("another user (uid 65534"), refusal::toString);
             try (Socket connection = thief.accept()) {
                 assertEquals(-1, connection.getInputStream().read());
             }

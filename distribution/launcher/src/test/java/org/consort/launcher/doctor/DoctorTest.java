@@ -112,7 +112,7 @@ class DoctorTest {
     void a_name_that_another_live_node_has() throws Exception {
         node(freeAddress(), member("d", System.currentTimeMillis(), "main"));
 
-        assertFinds("another node with the name 'd'", "org.consort.node.cfg");
+        assertFinds("another node named 'd'", "org.consort.node.cfg");
     }
 
     @Test
@@ -126,10 +126,10 @@ class DoctorTest {
         write("org.consort.group-main", lines);
         Files.writeString(home.resolve("etc/org.consort.group-main.cfg"), "seeds = " + d, StandardOpenOption.APPEND);
 
-        assertFinds("another node with the name 'd'", "org.consort.node.cfg");
+        assertFinds("another node named 'd'", "org.consort.node.cfg");
 
         Files.writeString(secrets, "k1 = another-secret-0123456789abcdef0123\n");
-        assertFinds("does not let this one in", "another secret");
+        assertFinds("denies this node access", "different secret");
     }
 
     @Test
@@ -147,7 +147,7 @@ class DoctorTest {
         String a = member("a", System.currentTimeMillis(), "main");
         node(a, a);
 
-        assertFinds("can't listen on " + a, "another process has that port");
+        assertFinds("can't listen on " + a, "another process is using that port");
         assertEquals(List.of("a at " + a + " answers for group 'main'"), met);
     }
 
@@ -197,7 +197,7 @@ class DoctorTest {
         String own = freeAddress();
         node(own, first, own);
 
-        assertFinds("no other node of group 'main' runs", "only the node of the first seed, " + first);
+        assertFinds("no other node of group 'main' is running", "only the node at the first seed, " + first);
     }
 
     @Test
@@ -233,7 +233,7 @@ class DoctorTest {
             answer(other, "HTTP/1.1 400 Bad Request\r\n\r\n");
             node(freeAddress(), "127.0.0.1:" + other.getLocalPort());
 
-            assertFinds("does not understand this one", "same version");
+            assertFinds("is not compatible with this one", "same version");
         }
     }
 
@@ -242,7 +242,7 @@ class DoctorTest {
         String a = member("a", System.currentTimeMillis(), "main+encrypted");
         node(freeAddress(), a);
 
-        assertFinds("does not let this one in", "same 'security'");
+        assertFinds("denies this node access", "same 'security'");
     }
 
     @Test
@@ -257,7 +257,7 @@ class DoctorTest {
         assertFinds("can be read or changed by others", "chmod 600");
 
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-------"));
-        assertFinds("does not let this one in", "another secret");
+        assertFinds("denies this node access", "different secret");
     }
 
     @Test
@@ -269,7 +269,7 @@ class DoctorTest {
         Path log = Files.createDirectories(home.resolve("log")).resolve("consort.log");
         Files.writeString(log, "");
         Files.setLastModifiedTime(log, FileTime.fromMillis(System.currentTimeMillis() + HOUR_MILLIS));
-        assertFinds("clock went back");
+        assertFinds("clock was set back");
     }
 
     @Test
@@ -329,7 +329,7 @@ class DoctorTest {
 
         assertEquals(2, found.size(), found::toString);
         assertTrue(found.get(0).remedy().contains("deploy/"), found::toString);
-        assertTrue(found.get(1).remedy().contains("a name of its own"), found::toString);
+        assertTrue(found.get(1).remedy().contains("a unique name"), found::toString);
     }
 
     /** Sends the same response to each client, once it has sent something. */

@@ -19,15 +19,17 @@ final class DatabaseReplies {
         if (reply instanceof Reply.Done<T> done) {
             return done.value();
         } else if (reply instanceof Reply.Unknown<T> unknown) {
-            throw new SchedulerException(Reason.UNKNOWN, "it may have been done, ask again: " + unknown.detail());
+            throw new SchedulerException(
+                    Reason.UNKNOWN, "the request may have been executed; try again: " + unknown.detail());
         } else if (reply instanceof Reply.Rejected<T> no) {
-            throw new SchedulerException(Reason.UNAVAILABLE, "the group can't be asked now: " + no.detail());
+            throw new SchedulerException(Reason.UNAVAILABLE, "the group is unavailable: " + no.detail());
         }
         if (reply instanceof Reply.Refused<T> no
                 && reply.refusal().filter(DatabaseError.QUOTA::equals).isPresent()) {
             throw new SchedulerException(
-                    Reason.FULL, "jobs are kept in the group's database, which is full: " + no.detail());
+                    Reason.FULL, "the group's database, which stores the jobs, is full: " + no.detail());
         }
-        throw new SchedulerException(Reason.UNAVAILABLE, "the group's database refused it, try again: " + reply);
+        throw new SchedulerException(
+                Reason.UNAVAILABLE, "the group's database rejected the request; try again: " + reply);
     }
 }

@@ -61,7 +61,7 @@ final class JobLifecycle {
     /** The command and all its processes have ended. */
     static Job ended(Job job, ExitStatus status, Instant now) {
         if (isCancelled(job)) {
-            return finished(job, CANCELLED, ExitStatus.because("cancelled while it ran"), now);
+            return finished(job, CANCELLED, ExitStatus.because("cancelled while running"), now);
         }
         int code = status.exitCode().orElse(-1);
         return finished(job, code == 0 ? SUCCEEDED : FAILED, status, now);
@@ -70,7 +70,7 @@ final class JobLifecycle {
     /** Its member has left or lost track of it. It is unknown how far the job came, so it is started again only if its submitter has allowed that. */
     static Job deserted(Job job, Instant now) {
         Attempt last = job.attempt().orElseThrow();
-        String why = "member " + last.member().name() + " went during attempt " + last.number();
+        String why = "member " + last.member().name() + " left the group during attempt " + last.number();
         if (last.cancelled()) {
             return finished(job, CANCELLED, ExitStatus.because(why), now);
         }
@@ -82,7 +82,7 @@ final class JobLifecycle {
     /** The job was cancelled: a queued job ends at once, a running one soon. */
     static Job cancelled(Job job, Instant now) {
         if (job.state() == QUEUED) {
-            return finished(job, CANCELLED, ExitStatus.because("cancelled while it was queued"), now);
+            return finished(job, CANCELLED, ExitStatus.because("cancelled while queued"), now);
         } else if (job.state().isFinal()) {
             return job;
         }

@@ -175,7 +175,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     /** The group continues without this member and may run its jobs elsewhere, so all their processes here must end. */
     private void dismiss() {
         if (!slots.isEmpty()) {
-            LOG.warn("group={} this node is out of the group and ends its jobs: {}", group.name(), slots.keySet());
+            LOG.warn(
+                    "group={} this node is no longer in the group; stopping its jobs: {}",
+                    group.name(),
+                    slots.keySet());
         }
         tree.kill();
         slots.clear();
@@ -220,8 +223,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         if (isOpen && !refused) {
             // 'status' finds this message in the log by its text.
             LOG.error(
-                    "scheduler={} runs no jobs here: the group is at the security level 'none', so all users of this machine could have commands run by this"
-                            + " node. Protect the group (docs/security-levels.md), or set 'unprotected = true' in the configuration of the scheduler",
+                    "scheduler={} runs no jobs here: the group's security level is 'none',"
+                            + " so any user of this machine could run commands on this node. Protect the group (docs/security-levels.md),"
+                            + " or set 'unprotected = true' in the scheduler's configuration",
                     group.name());
         }
         refused = isOpen;
@@ -238,7 +242,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                                 .isPresent());
         if (!runs && !job.state().isFinal()) {
             String why =
-                    "anybody could write this job while the group was at the security level 'none': if it is yours, submit it with a new id";
+                    "anyone could have written this job while the group's security level was 'none': if it is yours, submit it with a new id";
             Job end = job.state() == QUEUED
                     ? JobLifecycle.skipped(job, why, JobTable.now())
                     : JobLifecycle.lost(job, why, JobTable.now());
@@ -251,7 +255,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         for (String id : job.spec().after()) {
             Optional<Job.State> before = board.get(id).map(known -> known.job().state());
             if (before.isEmpty() || before.get().isFinal() && before.get() != Job.State.SUCCEEDED) {
-                String why = "job '" + id + "', which it comes after, is "
+                String why = "job '" + id + "', which it depends on, is "
                         + before.map(Job.State::toString).orElse("forgotten");
                 change(queued, JobLifecycle.skipped(job, why, JobTable.now()), Optional.empty());
                 return;
@@ -345,7 +349,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("group={} the scheduler's thread does not end", group.name());
+                LOG.warn("group={} the scheduler's thread did not stop", group.name());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -84,7 +84,8 @@ final class JobTable {
             if (there.isPresent()) {
                 return there.filter(job -> job.spec().equals(spec))
                         .orElseThrow(() -> new SchedulerException(
-                                Reason.ID_TAKEN, "there is another job '" + spec.id() + "': choose another id"));
+                                Reason.ID_TAKEN,
+                                "a different job '" + spec.id() + "' already exists: choose another id"));
             }
             refuseIfFull();
             spec.after().forEach(id -> hold(session, id));
@@ -108,7 +109,7 @@ final class JobTable {
         TableInfo info = database.tables().get(JOBS);
         if (info != null && (info.rows() >= MOST || info.bytes() > info.quotaBytes() / 2)) {
             throw new SchedulerException(
-                    Reason.FULL, info.rows() + " jobs are there, " + info.bytes() + " bytes: try again later");
+                    Reason.FULL, info.rows() + " jobs already use " + info.bytes() + " bytes: try again later");
         }
     }
 
@@ -225,7 +226,7 @@ final class JobTable {
         try {
             return Optional.of(new VersionedJob(JobText.read(row), row.revision()));
         } catch (IllegalArgumentException | DateTimeException e) {
-            LOG.error("job={} can't be read and is left alone: {}", row.key(), e.getMessage());
+            LOG.error("job={} can't be read and is ignored: {}", row.key(), e.getMessage());
             return Optional.empty();
         }
     }
@@ -244,7 +245,7 @@ final class JobTable {
     }
 
     static SchedulerException missing(String id) {
-        return new SchedulerException(Reason.NO_SUCH_JOB, "there is no job '" + id + "', or none any more");
+        return new SchedulerException(Reason.NO_SUCH_JOB, "job '" + id + "' does not exist or has expired");
     }
 
     private static byte[] bytes(JobOutput output) {

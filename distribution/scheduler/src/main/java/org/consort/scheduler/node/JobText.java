@@ -137,7 +137,7 @@ final class JobText {
         try {
             properties.store(out, null);
         } catch (IOException e) {
-            throw new UncheckedIOException("nothing fails in memory", e);
+            throw new UncheckedIOException("cannot happen with an in-memory stream", e);
         }
         // The first line is a comment with the current time.
         String text = out.toString();
@@ -149,7 +149,7 @@ final class JobText {
         try {
             properties.load(new StringReader(text));
         } catch (IOException e) {
-            throw new UncheckedIOException("nothing fails in memory", e);
+            throw new UncheckedIOException("cannot happen with an in-memory stream", e);
         }
         Map<String, String> values = new TreeMap<>();
         properties.stringPropertyNames().forEach(name -> values.put(name, properties.getProperty(name)));

@@ -81,6 +81,6 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
     @Override
     public void close() {
         waiting.forEach(end -> end.completeExceptionally(new SchedulerException(
-                SchedulerException.Reason.UNAVAILABLE, "the scheduler of this node is closed; use another node's")));
+                SchedulerException.Reason.UNAVAILABLE, "the scheduler of this node is closed; use another node")));
     }
 }

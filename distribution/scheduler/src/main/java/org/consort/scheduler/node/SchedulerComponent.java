@@ -97,7 +97,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
 
     private void open(String named) throws InvalidSyntaxException {
         if (!named.matches("[A-Za-z0-9._-]+")) {
-            throw new IllegalArgumentException("'group' is to name the group whose jobs run here");
+            throw new IllegalArgumentException("'group' must name the group whose jobs run on this node");
         }
         String filter = "(&(objectClass=" + Group.class.getName() + ")(" + GROUP + "=" + named + "))";
         ServiceTracker<Group, Open> tracker = new ServiceTracker<>(context, context.createFilter(filter), this);
@@ -116,7 +116,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
         try {
             if (!context.getServiceReferences(Scheduler.class, "(" + GROUP + "=" + group + ")")
                     .isEmpty()) {
-                throw new IllegalArgumentException("it is open already, by another file: remove this one");
+                throw new IllegalArgumentException("another file already configures this scheduler: remove this file");
             }
             GroupScheduler scheduler = new GroupScheduler(
                     context.getService(reference), String.valueOf(context.getProperty("consort.home")), capacity);
@@ -140,7 +140,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
         try {
             open.scheduler().close();
         } catch (IOException e) {
-            LOG.warn("group={} the process that ends orphaned jobs can't be stopped", group, e);
+            LOG.warn("group={} cannot stop the process that cleans up orphaned jobs", group, e);
         }
         context.ungetService(reference);
     }

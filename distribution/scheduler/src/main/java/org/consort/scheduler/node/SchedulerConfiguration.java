@@ -9,17 +9,18 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
         description = "Runs commands that any member of a group submits. See docs/scheduler.md.")
 @interface SchedulerConfiguration {
 
-    @AttributeDefinition(description = "Name of the group whose jobs they are")
+    @AttributeDefinition(description = "Name of the group whose jobs this scheduler runs")
     String group();
 
     @AttributeDefinition(
-            description = "How many jobs run here at once; 0 for none. By default one a processor",
+            description =
+                    "Maximum number of jobs that run on this node at once; 0 for none. Default: one per processor",
             required = false)
     int slots();
 
-    @AttributeDefinition(description = "Whether jobs run here although the group is at the security level none")
+    @AttributeDefinition(description = "Whether to run jobs even if the group's security level is none")
     boolean unprotected() default false;
 
-    @AttributeDefinition(description = "How many finished jobs the group remembers", min = "1", max = "2000")
+    @AttributeDefinition(description = "Number of finished jobs that the group keeps", min = "1", max = "2000")
     int history() default 1000;
 }

@@ -80,7 +80,7 @@ public final class CommandProcess {
         var unused = process.onExit().thenRun(() -> end.complete(""));
         limits.time()
                 .ifPresent(time -> end.completeOnTimeout(
-                        "ended at its time limit of " + time.toMillis() / 1000.0 + " s",
+                        "killed at its time limit of " + time.toMillis() / 1000.0 + " s",
                         time.toMillis(),
                         TimeUnit.MILLISECONDS));
         Thread reader = start("consort-job-output", this::read);

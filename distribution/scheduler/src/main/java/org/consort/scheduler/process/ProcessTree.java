@@ -76,7 +76,7 @@ public record ProcessTree(String mark) {
             none = found.isEmpty() ? none + 1 : 0;
             found.forEach(ProcessHandle::destroyForcibly);
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("processes of " + mark + " can't be ended: " + found);
+                throw new IllegalStateException("cannot kill the processes of " + mark + ": " + found);
             }
         }
     }

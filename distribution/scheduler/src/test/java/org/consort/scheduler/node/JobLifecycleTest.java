@@ -48,7 +48,7 @@ class JobLifecycleTest {
         Job lost = JobLifecycle.deserted(running, NOW);
 
         assertEquals(LOST, lost.state());
-        assertTrue(lost.why().contains("member a went during attempt 1"), lost.why());
+        assertTrue(lost.why().contains("member a left the group during attempt 1"), lost.why());
     }
 
     @Test

@@ -69,7 +69,7 @@ public abstract class AbstractionContract {
         assertNotNull(api);
         assertTrue(
                 factory().type().isInstance(api),
-                api.getClass() + " is no " + factory().type());
+                api.getClass() + " is not a " + factory().type());
     }
 
     @Test
@@ -136,13 +136,13 @@ public abstract class AbstractionContract {
         model.begin().restore(sponsor.state());
         feed(model, log(17), 50);
 
-        assertFalse(inTheFirst.isEmpty(), "nothing was heard of " + ENTRIES + " entries");
+        assertFalse(inTheFirst.isEmpty(), "no callback after " + ENTRIES + " entries");
         List<String> inTheSecond = List.copyOf(heard);
-        assertFalse(inTheSecond.isEmpty(), "nothing was heard in the second incarnation");
+        assertFalse(inTheSecond.isEmpty(), "no callback in the second incarnation");
         assertEquals(
                 inTheFirst.subList(inTheFirst.size() - inTheSecond.size(), inTheFirst.size()),
                 inTheSecond,
-                "heard in the second incarnation, of the same entries");
+                "callbacks in the second incarnation, for the same entries");
         assertEquals(fresh(sponsor.state()), inTheSecond, "as if it were the first");
     }
 
@@ -161,13 +161,13 @@ public abstract class AbstractionContract {
         TestedModel model = new TestedModel(factory(), settings());
         register(model.api(), effect -> {});
         Optional<CompletableFuture<?>> before = ask(model.api());
-        assumeTrue(before.isPresent(), "users of this model ask for nothing");
+        assumeTrue(before.isPresent(), "users of this model make no requests");
         assertTrue(before.get().isDone(), "before the first incarnation");
         for (int i = 0; i < 3; i++) {
             feed(model.begin(), log(18), 0);
             CompletableFuture<?> within = ask(model.api()).orElseThrow();
             model.end().settle();
-            assertTrue(within.isDone(), "open at the end of an incarnation");
+            assertTrue(within.isDone(), "requests still open at the end of an incarnation");
             CompletableFuture<?> between = ask(model.api()).orElseThrow();
             assertTrue(between.isDone(), "between incarnations");
         }

@@ -23,7 +23,7 @@ public final class AgreedPredecessorView implements Property {
             View view = segment.view().get();
             View same = views.putIfAbsent(ViewId.of(view), view);
             if (same != null && !same.equals(view)) {
-                return Optional.of("one name for two views: " + same + " and " + view + ", at " + segment.at());
+                return Optional.of("two views have the same ID: " + same + " and " + view + ", at " + segment.at());
             }
             if (segment.next().isEmpty()) {
                 continue;

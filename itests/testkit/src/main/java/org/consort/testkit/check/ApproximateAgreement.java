@@ -33,7 +33,7 @@ public final class ApproximateAgreement {
     /** A member holds this. */
     public void held(String who, double value) {
         if (outside.isEmpty() && !(value >= least && value <= most)) {
-            outside = Optional.of(who + " held " + value + ", but proposed was from " + least + " to " + most);
+            outside = Optional.of(who + " held " + value + ", but the proposals ranged from " + least + " to " + most);
         }
     }
 
@@ -47,7 +47,8 @@ public final class ApproximateAgreement {
     /** Says what is wrong, or nothing if it holds. */
     public Optional<String> violation() {
         return mostEnd - leastEnd > epsilon
-                ? Optional.of("they ended from " + leastEnd + " to " + mostEnd + ", more than " + epsilon + " apart")
+                ? Optional.of("the final values range from " + leastEnd + " to " + mostEnd + ", more than " + epsilon
+                        + " apart")
                 : outside;
     }
 }

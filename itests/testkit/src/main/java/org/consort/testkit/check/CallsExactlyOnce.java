@@ -68,7 +68,7 @@ public final class CallsExactlyOnce {
     private Call end(String id, Fate fate) {
         Call call = calls.get(id);
         if (call == null || call.fate != Fate.OPEN) {
-            throw new IllegalStateException(id + " ends twice, or was not called");
+            throw new IllegalStateException(id + " completed twice, or was never called");
         }
         call.fate = fate;
         return call;
@@ -142,7 +142,7 @@ public final class CallsExactlyOnce {
             if (!once.add(id)) {
                 return Optional.of("twice: " + id + " in " + list);
             } else if (call == null || call.fate == Fate.NOT_EXECUTED) {
-                return Optional.of("executed: " + id + ", of which the caller was told that it was not");
+                return Optional.of("executed: " + id + ", although the caller was told that it was not");
             }
         }
         return Optional.empty();

@@ -53,7 +53,7 @@ public final class FifoPerSender implements Property {
             if (tag.level() == Delivery.ATOMIC
                     && tag.number() < most.getOrDefault(tag.origin(), 0L)
                     && !known.contains(tag)) {
-                return Optional.of(tag + " was left out though number " + most.get(tag.origin()) + " is in the log");
+                return Optional.of(tag + " was skipped although number " + most.get(tag.origin()) + " is in the log");
             }
         }
         return Optional.empty();

@@ -32,7 +32,7 @@ public final class LatticeAgreement {
     /** A member learns this. */
     public void learned(String who, Map<String, Long> value) {
         if (invented.isEmpty() && !contains(proposed, value)) {
-            invented = Optional.of(who + " learned " + value + ", but proposed was only " + proposed);
+            invented = Optional.of(who + " learned " + value + ", but the proposals were only " + proposed);
         }
         learned.add(Map.copyOf(value));
     }

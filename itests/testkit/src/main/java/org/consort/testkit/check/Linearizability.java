@@ -37,8 +37,8 @@ public final class Linearizability implements Property {
                 long has = reached.getOrDefault(read.at(), 0L);
                 Optional<String> stale = stale(read, owed, has);
                 if (stale.isEmpty() && read.index() > has && history.rules().consecutive()) {
-                    return Optional.of(
-                            read.at() + " was told that it has all up to " + read.index() + ", but has only " + has);
+                    return Optional.of(read.at() + " was told that it has all entries up to " + read.index()
+                            + ", but has only " + has);
                 }
                 if (stale.isPresent()) {
                     return stale;
@@ -51,11 +51,11 @@ public final class Linearizability implements Property {
     private static Optional<String> stale(Event.Read read, Map<Question, Long> owed, long reached) {
         Long wanted = owed.remove(new Question(read.at(), read.token()));
         if (wanted == null) {
-            return Optional.of(read.at() + " was told twice, or unasked, that it may read");
+            return Optional.of(read.at() + " was told twice, or without asking, that it may read");
         }
         if (reached < wanted) {
-            return Optional.of(read.at() + " was told that it may read with all up to " + reached + ", but " + wanted
-                    + " had been delivered somewhere when it asked");
+            return Optional.of(read.at() + " was told that it may read at " + reached + ", but " + wanted
+                    + " had already been delivered somewhere when it asked");
         }
         return Optional.empty();
     }

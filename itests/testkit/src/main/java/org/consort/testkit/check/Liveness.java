@@ -13,6 +13,6 @@ public final class Liveness implements Property {
         return history.all(Event.Stood.class).stream()
                 .filter(stood -> stood.rest() == Event.Rest.RESTLESS)
                 .findFirst()
-                .map(stood -> stood.at() + " does not come to rest: " + stood.how());
+                .map(stood -> stood.at() + " does not become quiescent: " + stood.how());
     }
 }

@@ -48,7 +48,7 @@ public final class LockSafety {
         for (Write write : writes) {
             Long latest = grants.getOrDefault(write.what(), new TreeSet<>()).lower(write.index());
             if (latest == null || latest != write.token()) {
-                return Optional.of(write + " stands behind the grant of " + latest);
+                return Optional.of(write + " is ordered after the grant of " + latest);
             }
         }
         return Optional.empty();

@@ -102,7 +102,7 @@ public final class MemoryOrder {
             Map.Entry<Long, Long> due = versions.floorEntry(upTo);
             long value = due == null ? 0 : due.getValue();
             if (value != read.getValue()) {
-                return Optional.of(operation + " read " + read + ", but " + value + " stands before it");
+                return Optional.of(operation + " read " + read + ", but " + value + " is ordered before it");
             }
             if (operation.entry()
                     && versions.containsKey(operation.index())
@@ -128,7 +128,8 @@ public final class MemoryOrder {
                 furthest = furthest == null || end.index() > furthest.index() ? end : furthest;
             }
             if (furthest != null && furthest.index() > operation.index()) {
-                return Optional.of(operation + " was called after " + furthest + " was told, and stands before it");
+                return Optional.of(
+                        operation + " was called after " + furthest + " had completed, but is ordered before it");
             }
         }
         return Optional.empty();
@@ -152,8 +153,8 @@ public final class MemoryOrder {
             }
             Optional<Long> next = from(Math.max(place, ownPlace.orElse(0L)), step);
             if (next.isEmpty()) {
-                return Optional.of(step + " has gone back, or seen a part: it was at index " + place + " already, and "
-                        + step.cell() + " had " + versions(step.cell()));
+                return Optional.of(step + " went back in time or saw a partial write: it was already at index " + place
+                        + ", and " + step.cell() + " had " + versions(step.cell()));
             }
             places.put(step.session(), next.get());
         }

@@ -18,18 +18,18 @@ public final class OutcomeTruth implements Property {
         for (Event.Settled s : history.all(Event.Settled.class)) {
             Outcome before = settled.put(s.tag(), s.outcome());
             if (before != null) {
-                return Optional.of(s.tag() + " was settled twice: " + before + ", then " + s.outcome());
+                return Optional.of(s.tag() + " was completed twice: " + before + ", then " + s.outcome());
             }
             Optional<Receipt> in = Optional.ofNullable(log.get(s.tag()));
             if (s.outcome() instanceof Outcome.Rejected && in.isPresent()) {
-                return Optional.of(s.tag() + " was rejected, but stands in the log at " + in.get());
+                return Optional.of(s.tag() + " was rejected, but is in the log at " + in.get());
             }
             boolean atomic = s.tag().level() == Delivery.ATOMIC;
             if (atomic
                     && s.outcome() instanceof Outcome.Acknowledged a
                     && !in.equals(Optional.of(a.receipt()))
                     && !history.isDivergent()) {
-                return Optional.of(s.tag() + " was acknowledged at " + a.receipt() + ", but stands in the log "
+                return Optional.of(s.tag() + " was acknowledged at " + a.receipt() + ", but is in the log "
                         + in.map(r -> "at " + r).orElse("nowhere"));
             }
         }

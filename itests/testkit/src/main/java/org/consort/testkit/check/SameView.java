@@ -24,8 +24,8 @@ public final class SameView implements Property {
                 if (d.tag().level() != Delivery.BEST_EFFORT
                         && other != null
                         && !other.id().equals(segment.id())) {
-                    return Optional.of(d.tag() + " came in view " + name(other) + " at " + other.at() + " but in view "
-                            + name(segment) + " at " + segment.at());
+                    return Optional.of(d.tag() + " was delivered in view " + name(other) + " at " + other.at()
+                            + " but in view " + name(segment) + " at " + segment.at());
                 }
             }
         }

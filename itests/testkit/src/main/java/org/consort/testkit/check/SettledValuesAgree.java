@@ -22,8 +22,8 @@ public final class SettledValuesAgree {
         size++;
         Object other = settled.computeIfAbsent(what, w -> new HashMap<>()).putIfAbsent(receipt, value);
         if (other != null && !other.equals(value) && violation.isEmpty()) {
-            violation = Optional.of(who + " heard that " + what + " settled on " + value + " at " + receipt
-                    + ", others that it was " + other);
+            violation = Optional.of(
+                    who + " saw " + what + " settle on " + value + " at " + receipt + ", but others saw " + other);
         }
     }
 

@@ -108,7 +108,8 @@ public final class StrictSerializability {
                     versions.getOrDefault(read.key(), new TreeMap<>()).floorEntry(upTo);
             long revision = due == null ? 0 : due.getKey();
             if (revision != read.revision()) {
-                return Optional.of(operation + " read " + read + ", but revision " + revision + " stands before it");
+                return Optional.of(
+                        operation + " read " + read + ", but revision " + revision + " is ordered before it");
             }
         }
         return Optional.empty();
@@ -128,7 +129,8 @@ public final class StrictSerializability {
                 furthest = furthest == null || end.index() > furthest.index() ? end : furthest;
             }
             if (furthest != null && furthest.index() > operation.index()) {
-                return Optional.of(operation + " was called after " + furthest + " was told, and stands before it");
+                return Optional.of(
+                        operation + " was called after " + furthest + " had completed, but is ordered before it");
             }
         }
         return Optional.empty();

@@ -28,7 +28,8 @@ public final class TransferEqualsReplay implements Property {
         for (Event.Adopted a : history.all(Event.Adopted.class)) {
             Long replayed = states.get(a.lastIndex());
             if (replayed != null && replayed != a.state()) {
-                return Optional.of(a.at() + " adopted another state at index " + a.lastIndex() + " than replay gives");
+                return Optional.of(a.at() + " installed a state at index " + a.lastIndex()
+                        + " that differs from the result of replay");
             }
         }
         return Optional.empty();

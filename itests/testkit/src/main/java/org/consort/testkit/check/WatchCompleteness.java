@@ -58,7 +58,7 @@ public final class WatchCompleteness {
             for (Heard heard : listener.all) {
                 String other = heard.what().isEmpty() ? null : truth.putIfAbsent(heard.from(), heard.what());
                 if (other != null && !other.equals(heard.what())) {
-                    return Optional.of(listener.name + " heard of " + heard + ", but it was " + other);
+                    return Optional.of(listener.name + " was notified of " + heard + ", but the change was " + other);
                 }
             }
         }
@@ -69,12 +69,12 @@ public final class WatchCompleteness {
         long last = -1;
         for (Heard heard : listener.all) {
             if (last >= 0 && !heard.what().isEmpty() && heard.from() <= last) {
-                return Optional.of(listener.name + " heard of " + heard + " after " + last);
+                return Optional.of(listener.name + " was notified of " + heard + " after " + last);
             }
             for (long due : truth.keySet()) {
                 if (last >= 0 && due > last && due < heard.from()) {
-                    return Optional.of(listener.name + " was not told of " + due + ", " + truth.get(due)
-                            + ": it heard of " + last + ", then of " + heard);
+                    return Optional.of(listener.name + " was not notified of " + due + ", " + truth.get(due)
+                            + ": it saw " + last + ", then " + heard);
                 }
             }
             last = heard.to();

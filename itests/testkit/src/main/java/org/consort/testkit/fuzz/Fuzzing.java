@@ -52,7 +52,7 @@ public final class Fuzzing {
             }
             String said = Files.readString(log, StandardCharsets.ISO_8859_1);
             if (!ended || process.exitValue() != 0) {
-                throw new AssertionError(target.getName() + " does not survive; see " + log + "\n" + last(said));
+                throw new AssertionError(target.getName() + " crashed; see " + log + "\n" + last(said));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

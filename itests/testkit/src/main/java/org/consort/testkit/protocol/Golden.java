@@ -27,9 +27,8 @@ final class Golden {
             }
             assertTrue(
                     Files.exists(file),
-                    () -> "there is no transcript " + file
-                            + " yet: run with -Dgolden.update=true, read what it writes, and keep"
-                            + " it with the test");
+                    () -> "the transcript " + file
+                            + " does not exist yet: run with -Dgolden.update=true, review the file, and commit it with the test");
             assertEquals(
                     Files.readString(file),
                     String.join("\n", lines) + "\n",

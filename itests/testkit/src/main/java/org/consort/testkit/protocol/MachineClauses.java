@@ -91,7 +91,9 @@ abstract class MachineClauses extends ProtocolSuite {
             lone.submit(20_000, Delivery.ATOMIC);
             accepted++;
         }
-        assertTrue(accepted > 0 && accepted < 100_000, "accepted " + accepted + " blocks from nobody else alive");
+        assertTrue(
+                accepted > 0 && accepted < 100_000,
+                "accepted " + accepted + " blocks although no other member is alive");
         lone.close();
         assertEquals(0, lone.held(), "slabs held after close");
     }

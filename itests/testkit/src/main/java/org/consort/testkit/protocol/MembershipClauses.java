@@ -125,7 +125,7 @@ abstract class MembershipClauses extends MachineClauses {
         run(sim, 1_000);
         assertEquals(before, deliveries(sim, "a"), "deliveries in the minority");
         assertEquals(3, sim.view("c").orElseThrow().size());
-        assertFalse(sim.stalled("a").isEmpty(), "a says why it cannot continue");
+        assertFalse(sim.stalled("a").isEmpty(), "member a reports why it cannot continue");
         pass(sim);
     }
 
@@ -178,7 +178,7 @@ abstract class MembershipClauses extends MachineClauses {
             long served = IntStream.range(0, 3)
                     .filter(i -> after.get(i) > before.get(i))
                     .count();
-            assertTrue(served >= 2, "two members serve though " + pair + " hear nothing of each other: " + views);
+            assertTrue(served >= 2, "two members are active although " + pair + " cannot hear each other: " + views);
             assertEquals(views, List.of(sim.view("a"), sim.view("b"), sim.view("c")), "the view is stable");
             pass(sim);
         }
@@ -252,7 +252,7 @@ abstract class MembershipClauses extends MachineClauses {
         assertEquals(
                 isSplitByFalseEvidence(),
                 violation.isPresent(),
-                () -> "two lines, and a checker says so: " + violation);
+                () -> "a checker reports that the group split into two lines: " + violation);
     }
 
     /** Whether wrong evidence of deaths can make this protocol continue twice. It can't if the protocol asks which deaths were in contact. */

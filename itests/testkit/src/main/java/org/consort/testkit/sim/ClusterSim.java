@@ -210,7 +210,7 @@ public final class ClusterSim {
         }
         boolean founded = until(FOUNDING_NANOS, () -> nodes.size() == schedule.members() && quiescence.isAtRest());
         if (!founded) {
-            fail("the group is not founded: " + quiescence.standing());
+            fail("the group was not founded: " + quiescence.standing());
             return result();
         }
         long begin = context.clock.nowNanos();
@@ -261,7 +261,7 @@ public final class ClusterSim {
             context.clock.runUntil(Math.min(nanos, context.clock.nowNanos() + STEP_NANOS));
             nodes.values().forEach(SimNode::look);
             if (context.clock.isSpent()) {
-                fail("too many steps: nodes keep each other busy for nothing; " + quiescence.standing());
+                fail("too many steps, probably a livelock between nodes; " + quiescence.standing());
             }
         }
         return condition.getAsBoolean();

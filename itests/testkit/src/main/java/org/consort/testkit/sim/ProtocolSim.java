@@ -118,7 +118,9 @@ public final class ProtocolSim {
         while (clock.nowNanos() < nanos && failure.isEmpty() && !condition.getAsBoolean()) {
             clock.runUntil(Math.min(nanos, clock.nowNanos() + STEP_NANOS));
             if (clock.isSpent()) {
-                fail("more than " + EVENTS_LIMIT + " steps: machines keep each other busy for nothing", new Error());
+                fail(
+                        "more than " + EVENTS_LIMIT + " steps, probably a livelock between protocol instances",
+                        new Error());
             }
         }
         return condition.getAsBoolean();
@@ -343,7 +345,8 @@ public final class ProtocolSim {
         try {
             slabs.inspect();
             if (slabs.held() != 0 && failure.isEmpty()) {
-                failure = Optional.of("leak: " + slabs.held() + " slabs are held though all machines are closed");
+                failure = Optional.of(
+                        "leak: " + slabs.held() + " slabs are still held although all protocol instances are closed");
             }
         } catch (IllegalStateException e) {
             fail(String.valueOf(e.getMessage()), e);

@@ -163,10 +163,10 @@ final class RecordingModel implements StateMachine {
 
     private SubmissionTag read(Entry entry) {
         SubmissionTag tag = Payloads.read(entry.payload())
-                .orElseThrow(() -> new IllegalStateException("an entry's bytes are not those submitted"));
+                .orElseThrow(() -> new IllegalStateException("an entry's bytes differ from those submitted"));
         if (!tag.origin().equals(entry.sender())
                 || entry.isLocal() != tag.origin().equals(self)) {
-            throw new IllegalStateException(tag + " is said to be from " + entry.sender());
+            throw new IllegalStateException(tag + " has the wrong sender " + entry.sender());
         }
         return tag;
     }

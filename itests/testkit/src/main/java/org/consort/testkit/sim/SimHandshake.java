@@ -18,7 +18,7 @@ record SimHandshake(LinkAuthenticator.Dialled dialled, LinkAuthenticator.Accepte
             return Optional.empty();
         }
         if (from.guard().isEmpty() || to.guard().isEmpty()) {
-            throw new LinkAuthenticator.Denied("one end is guarded, the other is not");
+            throw new LinkAuthenticator.Denied("only one end is protected");
         }
         byte[] hello = (from.id() + " " + to.id()).getBytes(StandardCharsets.UTF_8);
         byte[] answer = to.id().toString().getBytes(StandardCharsets.UTF_8);

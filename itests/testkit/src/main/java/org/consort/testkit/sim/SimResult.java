@@ -30,8 +30,7 @@ public record SimResult(
     public void orThrow(String replay) {
         if (violation.isPresent()) {
             throw new AssertionError(violation.get() + "\n  seed " + schedule.seed() + ", replay: " + replay
-                    + "\n  schedule: " + schedule + "\n  the last of what happened:\n    "
-                    + String.join("\n    ", trace));
+                    + "\n  schedule: " + schedule + "\n  last events:\n    " + String.join("\n    ", trace));
         }
     }
 }

@@ -31,7 +31,7 @@ public interface Await {
                 long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
                 while (!condition.getAsBoolean()) {
                     if (System.nanoTime() - deadline > 0) {
-                        throw new AssertionError("not within " + limitMillis + " ms: " + what);
+                        throw new AssertionError("timed out after " + limitMillis + " ms waiting for: " + what);
                     }
                     await();
                 }

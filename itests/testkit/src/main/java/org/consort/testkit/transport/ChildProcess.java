@@ -77,7 +77,7 @@ public final class ChildProcess implements AutoCloseable {
     public int leave() throws IOException, InterruptedException {
         process.getOutputStream().close();
         if (!process.waitFor(LEAVING_SECONDS, TimeUnit.SECONDS)) {
-            throw new AssertionError("it did not end within " + LEAVING_SECONDS + " s");
+            throw new AssertionError("it did not exit within " + LEAVING_SECONDS + " s");
         }
         return process.exitValue();
     }
@@ -97,7 +97,7 @@ public final class ChildProcess implements AutoCloseable {
                 .start()
                 .waitFor();
         if (answer != 0) {
-            throw new IOException("no signal " + signal + ": " + answer);
+            throw new IOException("cannot send signal " + signal + ": " + answer);
         }
     }
 

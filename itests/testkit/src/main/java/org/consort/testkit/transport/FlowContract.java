@@ -46,7 +46,7 @@ public interface FlowContract extends UsesTestBed {
         bed().await().until("the link has room", () -> a.call(() -> a.channel().isWritable(b.id())));
         int sent = accepted;
         bed().await().until("all that was accepted arrives", () -> received.get() == sent);
-        bed().await().until("the slab is the owner's alone", () -> a.call(slab::holders) == 1);
+        bed().await().until("only the owner holds the slab", () -> a.call(slab::holders) == 1);
     }
 
     @Test
@@ -83,7 +83,7 @@ public interface FlowContract extends UsesTestBed {
             open.disconnect(b.id());
             open.connect(b.id(), b.address());
         });
-        bed().await().until("the slab is the owner's alone", () -> a.call(slab::holders) == 1);
+        bed().await().until("only the owner holds the slab", () -> a.call(slab::holders) == 1);
         recovered.countDown();
         a.until("up b#1", 2);
         assertEquals(Offer.ACCEPTED, a.say(b, "again"));

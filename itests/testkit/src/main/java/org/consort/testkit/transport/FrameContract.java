@@ -75,9 +75,9 @@ public interface FrameContract extends UsesTestBed {
         assertEquals(1, a.call(sent::holders));
         long frames =
                 b.call(() -> kept.stream().distinct().mapToInt(Slab::holders).sum());
-        assertEquals(2, frames, "nobody holds them but the handler");
+        assertEquals(2, frames, "only the handler holds them");
         assertEquals(Offer.ACCEPTED, a.say(b, "more"));
-        bed().await().until("a frame more", () -> b.call(kept::size) == 3);
+        bed().await().until("one more frame", () -> b.call(kept::size) == 3);
         assertFalse(kept.subList(0, 2).contains(kept.get(2)));
         b.call(() -> {
             kept.forEach(Slab::release);
@@ -118,7 +118,7 @@ public interface FrameContract extends UsesTestBed {
         Slab slab = Slab.of(noise(200_000, 4, true));
         assertEquals(Offer.ACCEPTED, a.offer(b.id(), new Frame().putRange(slab, 0, 200_000)));
         b.untilFrames(1);
-        bed().await().until("the slab is the owner's alone", () -> a.call(slab::holders) == 1);
+        bed().await().until("only the owner holds the slab", () -> a.call(slab::holders) == 1);
     }
 
     @Test
@@ -133,7 +133,7 @@ public interface FrameContract extends UsesTestBed {
             }
             open.disconnect(b.id());
         });
-        bed().await().until("the slab is the owner's alone", () -> a.call(slab::holders) == 1);
+        bed().await().until("only the owner holds the slab", () -> a.call(slab::holders) == 1);
     }
 
     @Test
@@ -196,7 +196,7 @@ public interface FrameContract extends UsesTestBed {
         int size = TestBed.FRAME_LIMIT_BYTES + 1;
         Slab slab = Slab.of(ByteBuffer.allocateDirect(size));
         assertThrows(IllegalArgumentException.class, () -> a.offer(b.id(), new Frame().putRange(slab, 0, size)));
-        assertEquals(Offer.ACCEPTED, a.say(b, "the link stands"));
+        assertEquals(Offer.ACCEPTED, a.say(b, "the link is up"));
         b.untilFrames(1);
     }
 
@@ -221,7 +221,7 @@ public interface FrameContract extends UsesTestBed {
             b.until("inUp a#1", links + 1);
         }
         a.say(b, "last");
-        bed().await().until("the last frame comes", () -> b.texts().contains("last"));
+        bed().await().until("the last frame arrives", () -> b.texts().contains("last"));
         int before = -1;
         for (byte[] frame : b.frames().subList(0, b.frames().size() - 1)) {
             int number = ByteBuffer.wrap(frame)

@@ -35,7 +35,7 @@ public interface GreetingContract extends UsesTestBed {
         TestMember a = bed().member("a");
         a.act(open -> open.greet(address));
         a.until("refused " + address + " NOBODY");
-        assertEquals(0, a.count("crashed"), "no link ever stood");
+        assertEquals(0, a.count("crashed"), "no link was ever up");
     }
 
     @Test

@@ -67,7 +67,7 @@ public final class TestBed implements AutoCloseable {
         List<String> violations = new ArrayList<>();
         members.forEach(member -> violations.addAll(member.violations()));
         if (!violations.isEmpty()) {
-            throw new AssertionError("the contract was broken: " + violations);
+            throw new AssertionError("the contract was violated: " + violations);
         }
     }
 }

@@ -96,7 +96,7 @@ public interface ThreadContract extends UsesTestBed {
             thread.wakeAt(due.get());
         });
         a.until("deadline");
-        assertTrue(a.call(() -> thread.nowNanos() - due.get()) >= 0, "the later replaces the sooner");
+        assertTrue(a.call(() -> thread.nowNanos() - due.get()) >= 0, "the later timer replaces the earlier one");
         a.act(open -> {
             thread.wakeAt(thread.nowNanos() + 3_600_000_000_000L);
             thread.wakeAt(thread.nowNanos() + 1_000_000);
@@ -107,7 +107,7 @@ public interface ThreadContract extends UsesTestBed {
             thread.wakeAt(Long.MAX_VALUE);
         });
         long start = a.call(thread::nowNanos);
-        bed().await().until("time goes by", () -> a.call(thread::nowNanos) - start > 20_000_000);
+        bed().await().until("time passes", () -> a.call(thread::nowNanos) - start > 20_000_000);
         assertEquals(2, a.count("deadline"), "no timer is set");
     }
 
