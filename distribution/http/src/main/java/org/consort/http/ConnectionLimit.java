@@ -13,10 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.felix.http.jetty.ConnectorFactory;
 import org.eclipse.jetty.io.Connection;
-import org.eclipse.jetty.server.Connector;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.ServerConnector;
 import org.slf4j.Logger;
@@ -25,11 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits the connections of the server, so that clients can't use up the file descriptors that groups need. At the limit, idle connections are closed to
  * make room. So are the oldest of those that have never passed the access check: anybody could keep them busy, and so lock out health probes.
- *
- * <p>Felix HTTP has no setting for this, and shows Jetty's server only to factories of connectors. So this one takes the existing connector from the
- * server, and returns it with the limit.
  */
-final class ConnectionLimit implements ConnectorFactory {
+final class ConnectionLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
     private static final Path PROCESS_LIMITS = Path.of("/proc/self/limits");
@@ -39,16 +33,14 @@ final class ConnectionLimit implements ConnectorFactory {
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final int most;
-    private final HttpListener listener;
+
     /** Connections that have not passed the access check yet, by the client's address. */
     private final Map<SocketAddress, Connection> unchecked = new ConcurrentHashMap<>();
 
     private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
-    /** @param listener sees each request before Felix HTTP does */
-    ConnectionLimit(int most, HttpListener listener) {
+    ConnectionLimit(int most) {
         this.most = most;
-        this.listener = listener;
     }
 
     /** As many connections as the heap allows, and on Linux at most half of the file descriptors. */
@@ -63,12 +55,8 @@ final class ConnectionLimit implements ConnectorFactory {
         }
     }
 
-    @Override
-    public Connector createConnector(org.eclipse.jetty.server.Server server) {
-        if (server.getConnectors().length == 0) {
-            throw new IllegalStateException("the HTTP server has not opened its port: see the previous error");
-        }
-        ServerConnector connector = (ServerConnector) server.getConnectors()[0];
+    /** Applies the limit to a connector. */
+    void install(ServerConnector connector) {
         NetworkConnectionLimit limit = new NetworkConnectionLimit(most, connector) {
             @Override
             protected void limit() {
@@ -77,11 +65,6 @@ final class ConnectionLimit implements ConnectorFactory {
             }
         };
         limit.setEndPointIdleTimeout(IDLE_MILLIS);
-        connector
-                .getConnectionFactory(HttpConnectionFactory.class)
-                .getHttpConfiguration()
-                .addCustomizer(listener);
-        listener.starting();
         connector.getSelectorManager().addEventListener(limit);
         connector.addEventListener(new Connection.Listener() {
             @Override
@@ -102,8 +85,6 @@ final class ConnectionLimit implements ConnectorFactory {
                 unchecked.values().remove(connection);
             }
         });
-        server.removeConnector(connector);
-        return connector;
     }
 
     /** A request has passed the access check. */

@@ -58,7 +58,7 @@ public final class Server {
             Map<String, Object> configuration) {
         this.settings = HttpSettings.of(configuration);
         this.listener = new HttpListener(bundles, configurations, felix);
-        this.connections = new ConnectionLimit(settings.bounds().connections(), listener);
+        this.connections = new ConnectionLimit(settings.bounds().connections());
         this.filter = new AccessFilter(
                 settings,
                 TokenFile.read(InitialToken.in(InitialToken.place(settings, bundles))),
@@ -98,7 +98,8 @@ public final class Server {
     @Activate
     public void open() throws IOException {
         registrations.add(bundles.registerService(Preprocessor.class, filter, new Hashtable<>()));
-        registrations.add(bundles.registerService(ConnectorFactory.class, connections, new Hashtable<>()));
+        registrations.add(bundles.registerService(
+                ConnectorFactory.class, new ConnectorSetup(connections, listener), new Hashtable<>()));
         registrations.add(bundles.registerService(
                 LongSupplier.class, audit, new Hashtable<>(Map.of("consort.counter", "http.denied"))));
         registrations.add(bundles.registerService(

@@ -1,0 +1,39 @@
+package org.consort.http;
+
+import org.apache.felix.http.jetty.ConnectorFactory;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.ServerConnector;
+
+/**
+ * Adds two things to Jetty's connector: the {@link ConnectionLimit}, and the {@link HttpListener}, which answers 503 while the server starts or stops.
+ *
+ * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory takes the existing connector from the
+ * server, and returns it with the additions.
+ */
+final class ConnectorSetup implements ConnectorFactory {
+
+    private final ConnectionLimit limit;
+    private final HttpListener listener;
+
+    ConnectorSetup(ConnectionLimit limit, HttpListener listener) {
+        this.limit = limit;
+        this.listener = listener;
+    }
+
+    @Override
+    public Connector createConnector(org.eclipse.jetty.server.Server server) {
+        if (server.getConnectors().length == 0) {
+            throw new IllegalStateException("the HTTP server has not opened its port: see the previous error");
+        }
+        ServerConnector connector = (ServerConnector) server.getConnectors()[0];
+        connector
+                .getConnectionFactory(HttpConnectionFactory.class)
+                .getHttpConfiguration()
+                .addCustomizer(listener);
+        listener.starting();
+        limit.install(connector);
+        server.removeConnector(connector);
+        return connector;
+    }
+}
