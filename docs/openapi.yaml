@@ -642,7 +642,7 @@ paths:
                 where: { type: string, description: "Selects members by their properties, for example role=worker and not zone=eu" }
                 rule: { type: string, description: "all, majority, any, a number, or the name of a registered rule" }
                 limitMillis: { type: integer, minimum: 1 }
-                ejectDissenters: { type: boolean }
+                ejectOnMismatch: { type: boolean }
       responses:
         "200":
           description: The change was decided
@@ -718,7 +718,7 @@ paths:
               properties:
                 kind: { $ref: "#/components/schemas/AgreementKind" }
                 epsilon: { type: number, exclusiveMinimum: 0, default: 0.001, description: "For numeric kinds, the maximum difference between settled members" }
-                contraction: { type: string, description: "For the kind own, the name of a function that is registered on the nodes" }
+                function: { type: string, description: "For the kind own, the name of a function that is registered on the nodes" }
       responses:
         "200": { $ref: "#/components/responses/Acked" }
         default: { $ref: "#/components/responses/Problem" }
@@ -1096,7 +1096,7 @@ components:
       properties:
         name: { type: string }
         kind: { $ref: "#/components/schemas/AgreementKind" }
-        contraction: { type: string }
+        function: { type: string }
         epsilon: { type: number }
         value: { $ref: "#/components/schemas/AgreementValue", description: "Absent until the first proposal, as are spread, contributors and version" }
         spread: { type: number, description: "How far apart the members' values are" }

@@ -14,10 +14,10 @@ import org.consort.spi.Utf8;
  * @param target who executes it; ignored for inline types, which every member executes
  * @param rule what decides
  * @param limit how long it may take until the decision, 1 ms to 24 h
- * @param ejectDissenters whether members whose result differs, if the type is deterministic, are ejected from the group
+ * @param ejectOnMismatch whether members whose result differs, if the type is deterministic, are ejected from the group
  */
 public record Change(
-        String type, ByteBuffer argument, Target target, CommitRule rule, Duration limit, boolean ejectDissenters) {
+        String type, ByteBuffer argument, Target target, CommitRule rule, Duration limit, boolean ejectOnMismatch) {
 
     /** The longest argument, in bytes. */
     public static final int ARGUMENT_LIMIT = 1 << 20;
@@ -56,21 +56,21 @@ public record Change(
 
     /** The same at other members. */
     public Change at(Target where) {
-        return new Change(type, argument, where, rule, limit, ejectDissenters);
+        return new Change(type, argument, where, rule, limit, ejectOnMismatch);
     }
 
     /** The same with another rule. */
     public Change decidedBy(CommitRule by) {
-        return new Change(type, argument, target, by, limit, ejectDissenters);
+        return new Change(type, argument, target, by, limit, ejectOnMismatch);
     }
 
     /** The same with another time limit. */
     public Change within(Duration time) {
-        return new Change(type, argument, target, rule, time, ejectDissenters);
+        return new Change(type, argument, target, rule, time, ejectOnMismatch);
     }
 
-    /** The same, but dissenters are ejected from the group. */
-    public Change ejectingDissenters() {
+    /** The same, but diverged members are ejected from the group. */
+    public Change ejectingOnMismatch() {
         return new Change(type, argument, target, rule, limit, true);
     }
 }

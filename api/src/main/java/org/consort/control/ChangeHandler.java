@@ -30,7 +30,7 @@ public non-sealed interface ChangeHandler extends Handler {
     /** Undoes what {@link #prepare} did. Called wherever that was called, even if it failed. Must not fail. */
     default void rollBack(ChangeExecution execution, Decision decision) {}
 
-    /** Whether all targets must come to the same result. Members whose result differs from most are dissenters. */
+    /** Whether all targets must come to the same result. Members whose result differs from most have diverged. */
     default boolean deterministic() {
         return false;
     }

@@ -1,7 +1,7 @@
 package org.consort.control;
 
 /**
- * What decides a change. A target that left the view before it answered, one that failed, and a dissenter under a
+ * What decides a change. A target that left the view before it answered, one that failed, and a diverged member under a
  * deterministic type have not succeeded. The decision is made as soon as no further answer can change it. Only deterministic
  * types and registered functions always wait for all answers.
  */

@@ -8,8 +8,8 @@ public enum AgreementError implements org.consort.ErrorCode {
     KIND_DIFFERS,
     /** The members do not all hold the same value, or have not all reported it yet: there is nothing to freeze. */
     NOT_SETTLED,
-    /** The contraction of the agreement is not registered at this node. */
-    NO_SUCH_CONTRACTION,
+    /** The move function of the agreement is not registered at this node. */
+    NO_SUCH_FUNCTION,
     /** With this, the joined value would be larger than {@link MaxMap#VALUE_BYTES}. */
     TOO_LARGE,
     /** The maximum number of agreements is reached. */

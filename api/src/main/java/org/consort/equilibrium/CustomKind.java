@@ -1,13 +1,13 @@
 package org.consort.equilibrium;
 
 /**
- * A number to which members move by a user's function, which is registered with {@link Equilibrium#contraction}. A member without that function
+ * A number to which members move by a user's function, which is registered with {@link Equilibrium#register}. A member without that function
  * proposes nothing and follows the others.
  *
- * @param contraction the function's name
+ * @param function the function's name
  * @param epsilon the maximum difference between members' values in the end
  */
-public record CustomKind(String contraction, double epsilon) implements AgreementKind<Double> {
+public record CustomKind(String function, double epsilon) implements AgreementKind<Double> {
 
     /**
      * Checks ε.

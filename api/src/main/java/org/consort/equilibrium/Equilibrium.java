@@ -49,7 +49,7 @@ public interface Equilibrium {
      * is excluded from the group and rejoins.
      *
      * @throws IllegalArgumentException if the value is not finite, or a name in it is empty or longer than 256 characters
-     * @throws ReplyException if this member knows no such agreement, if it has another kind, if the value is too large, or if its contraction is not
+     * @throws ReplyException if this member knows no such agreement, if it has another kind, if the value is too large, or if its move function is not
      *     registered
      */
     <T> void propose(String name, AgreementKind<T> kind, T value);
@@ -91,7 +91,7 @@ public interface Equilibrium {
      *
      * @throws IllegalArgumentException if one of this name is registered at this node
      */
-    Registration contraction(String name, MoveFunction function);
+    Registration register(String name, MoveFunction function);
 
     /** The model's statistics, sorted by name. */
     Map<String, String> statistics();

@@ -10,7 +10,7 @@ import java.io.OutputStream;
 public interface Replicated {
 
     /** Maximum size of the state, in bytes. */
-    int STATE_BYTES = 32 << 20;
+    int MAX_STATE_BYTES = 32 << 20;
 
     /**
      * Writes everything that later calls depend on. Also called from time to time while the service runs.

@@ -7,7 +7,7 @@ import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * Configures an object that is to carry a service, and registers it with {@link #active}, {@link #hotStandby} or {@link #by}.
+ * Configures an object that is to replicate a service, and registers it with {@link #active}, {@link #hotStandby} or {@link #using}.
  *
  * @param <T> the interface
  */
@@ -18,7 +18,7 @@ public final class ServiceBuilder<T> {
     private final String name;
     private final T object;
     private boolean stateless;
-    private ServiceSpec.Results results = ServiceSpec.Results.REPORTED;
+    private ServiceSpec.MismatchPolicy onMismatch = ServiceSpec.MismatchPolicy.COUNT;
     private Optional<ValueEncoding> encoding = Optional.empty();
     private Map<String, Object> properties = Map.of();
 
@@ -40,12 +40,12 @@ public final class ServiceBuilder<T> {
      * only counted.
      */
     public ServiceBuilder<T> ejectOnMismatch() {
-        results = ServiceSpec.Results.COMPARED;
+        onMismatch = ServiceSpec.MismatchPolicy.EJECT;
         return this;
     }
 
     /**
-     * Uses another encoding for arguments and results than {@link Services#encoding}. It must be the same at all members that carry the service, and
+     * Uses another encoding for arguments and results than {@link Services#encoding}. It must be the same at all members that replicate the service, and
      * at its callers.
      */
     public ServiceBuilder<T> encodedBy(ValueEncoding with) {
@@ -54,7 +54,7 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Describes this node's object to all members, see {@link ServiceInfo.Carrier#properties}. To change the properties of a registered object,
+     * Describes this node's object to all members, see {@link ServiceInfo.Replica#properties}. To change the properties of a registered object,
      * register it again with others. It serves on, and the first registration has no effect any more.
      *
      * @param with at most 32 KiB. The values are texts, numbers, booleans, characters, or arrays or collections of these; others are left out
@@ -70,7 +70,7 @@ public final class ServiceBuilder<T> {
      * @throws IllegalArgumentException see {@link Services#register}
      */
     public Registration active() {
-        return by(ServiceSpec.ACTIVE);
+        return using(ServiceSpec.ACTIVE);
     }
 
     /**
@@ -79,18 +79,18 @@ public final class ServiceBuilder<T> {
      * @throws IllegalArgumentException see {@link Services#register}
      */
     public Registration hotStandby() {
-        return by(ServiceSpec.HOT_STANDBY);
+        return using(ServiceSpec.HOT_STANDBY);
     }
 
     /** Replicates the object with the algorithm of this name. */
-    public Registration by(String algorithm) {
+    public Registration using(String algorithm) {
         return services.register(
-                new ServiceSpec<>(type, name, object, algorithm, stateless, results, encoding, properties));
+                new ServiceSpec<>(type, name, object, algorithm, stateless, onMismatch, encoding, properties));
     }
 
     /** Replicates the object with this algorithm, which remains installed at this node. */
-    public Registration by(ReplicationAlgorithm algorithm) {
+    public Registration using(ReplicationAlgorithm algorithm) {
         services.install(algorithm);
-        return by(algorithm.name());
+        return using(algorithm.name());
     }
 }

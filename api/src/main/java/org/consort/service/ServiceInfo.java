@@ -11,25 +11,25 @@ import org.consort.MemberId;
  * @param algorithm name of its data replication algorithm
  * @param interfaces names of its interfaces
  * @param generation the index at which it was founded; changes if its state was lost and it was founded anew
- * @param carriers the members that carry it, longest-serving first
+ * @param replicas the members that replicate it, longest-serving first
  * @param calls number of calls that this member has seen
- * @param dissents how often a member's results differed from the majority's, as far as this member has seen
- * @param why why this node's object does not serve, or which call has stalled it, as a message for operators; otherwise empty
+ * @param mismatches how often a member's results differed from the majority's, as far as this member has seen
+ * @param detail why this node's object does not serve, or which call has stalled it, as a message for operators; otherwise empty
  */
 public record ServiceInfo(
         String name,
         String algorithm,
         List<String> interfaces,
         long generation,
-        List<Carrier> carriers,
+        List<Replica> replicas,
         long calls,
-        long dissents,
-        String why) {
+        long mismatches,
+        String detail) {
 
     /** The role of a member for a service. */
     public enum Role {
         /** Its object serves. */
-        LIVE,
+        READY,
         /** It has the state, but no object at present. */
         DORMANT,
         /** It is fetching the state from another member. */
@@ -37,16 +37,16 @@ public record ServiceInfo(
     }
 
     /**
-     * A member that carries a service.
+     * A member that replicates a service.
      *
      * @param member the member
      * @param role its role
      * @param properties those with which its object was registered; empty if it has none
      */
-    public record Carrier(MemberId member, Role role, Map<String, Object> properties) {
+    public record Replica(MemberId member, Role role, Map<String, Object> properties) {
 
         /** Copies the properties. */
-        public Carrier {
+        public Replica {
             properties = Map.copyOf(properties);
         }
     }
@@ -54,6 +54,6 @@ public record ServiceInfo(
     /** Copies the lists. */
     public ServiceInfo {
         interfaces = List.copyOf(interfaces);
-        carriers = List.copyOf(carriers);
+        replicas = List.copyOf(replicas);
     }
 }

@@ -6,16 +6,16 @@ import java.util.Optional;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * An object that is to carry a service, with its configuration.
+ * An object that is to replicate a service, with its configuration.
  *
  * @param type the interface that callers see
  * @param name the service's name in the group
  * @param object called on worker threads, one call at a time; must be {@link Replicated}, unless it is stateless
  * @param algorithm name of the data replication algorithm
  * @param stateless whether it keeps no state between calls
- * @param results what happens to a member whose results differ from the majority's
+ * @param onMismatch what happens to a member whose results differ from the majority's
  * @param encoding of arguments and results; empty for the default
- * @param properties what all members see in {@link ServiceInfo.Carrier}, see {@link ServiceBuilder#properties}
+ * @param properties what all members see in {@link ServiceInfo.Replica}, see {@link ServiceBuilder#properties}
  */
 public record ServiceSpec<T>(
         Class<T> type,
@@ -23,22 +23,22 @@ public record ServiceSpec<T>(
         T object,
         String algorithm,
         boolean stateless,
-        Results results,
+        MismatchPolicy onMismatch,
         Optional<ValueEncoding> encoding,
         Map<String, Object> properties) {
 
-    /** Every member that carries the service executes each call. */
+    /** Every member that replicates the service executes each call. */
     public static final String ACTIVE = "active";
 
     /** One member executes the calls, and the others follow its state. */
     public static final String HOT_STANDBY = "hot-standby";
 
     /** What happens to a member whose results differ from the majority's. */
-    public enum Results {
-        /** The difference is counted, see {@link ServiceInfo#dissents}. */
-        REPORTED,
+    public enum MismatchPolicy {
+        /** The difference is counted, see {@link ServiceInfo#mismatches}. */
+        COUNT,
         /** It leaves the group, and rejoins with the state of the others. */
-        COMPARED
+        EJECT
     }
 
     /**

@@ -11,12 +11,12 @@ import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceInvoker;
 
 /**
- * Makes plain objects highly available. Each member that carries a service has an object of it, and every call is an entry of the group's log.
+ * Makes plain objects highly available. Each member that replicates a service has an object of it, and every call is an entry of the group's log.
  *
  * <pre>{@code
  * group.joined().join();
  * Services services = group.abstraction(Services.class);
- * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each member that carries it
+ * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each member that replicates it
  * Counter counter = services.proxy(Counter.class, "counter");                  // at any member
  * counter.add(5);
  * }</pre>
@@ -34,7 +34,7 @@ public interface Services {
     Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * Starts to configure an object of this node that is to carry a service. Nothing happens before the builder's last call, which names the
+     * Starts to configure an object of this node that is to replicate a service. Nothing happens before the builder's last call, which names the
      * algorithm.
      */
     default <T> ServiceBuilder<T> replicate(Class<T> type, String name, T object) {
@@ -42,7 +42,7 @@ public interface Services {
     }
 
     /**
-     * Registers an object of this node that is to carry a service. It serves from the moment that it has the service's state until the registration
+     * Registers an object of this node that is to replicate a service. It serves from the moment that it has the service's state until the registration
      * is closed. If no other member's object serves, calls from this node wait until this one does. {@link #replicate} is more convenient.
      *
      * @throws IllegalArgumentException if the interface has a type that can't be encoded, or the algorithm is not installed at this node
@@ -78,12 +78,12 @@ public interface Services {
     }
 
     /**
-     * Returns a proxy for callers. It implements the interface, and forwards calls to the service of this name, whichever members carry it.
+     * Returns a proxy for callers. It implements the interface, and forwards calls to the service of this name, whichever members replicate it.
      *
      * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} do not block, and complete on the group's
      * callback thread. All other methods block.
      *
-     * <p>If a service calls another one, each of its objects makes that call: with active replication, it is executed once for each carrier. A call that leads
+     * <p>If a service calls another one, each of its objects makes that call: with active replication, it is executed once for each replica. A call that leads
      * back to the calling service is refused, or times out after {@link #DEFAULT_TIMEOUT}.
      *
      * @param timeout timeout of a blocking call, after which it throws {@link OutcomeUnknownException}
@@ -100,7 +100,7 @@ public interface Services {
 
     /**
      * Notifies the listener of the services that this member knows: as soon as it is in the group and can call them, and whenever they or their
-     * carriers change. Changes in quick succession are reported once. On the group's callback thread.
+     * replicas change. Changes in quick succession are reported once. On the group's callback thread.
      */
     Registration watch(Consumer<Map<String, ServiceInfo>> listener);
 

@@ -1,5 +1,5 @@
 /**
- * Replicated services: any object behind an interface, made highly available. Each member that carries a service has an object of it. Callers use a
+ * Replicated services: any object behind an interface, made highly available. Each member that replicates a service has an object of it. Callers use a
  * proxy, and do not notice which members join or leave. A data replication algorithm keeps the objects consistent, see
  * {@link org.consort.spi.replication}.
  *

@@ -40,11 +40,11 @@ public interface StateMachineContext {
      * one or several tallies. After a view change the host submits the answer again, until it is in the log. An answer is ignored if this member is
      * not in its first view yet: a member that replays the log to join was not asked.
      *
-     * @param ballot index of the entry that opened the vote
+     * @param voteId index of the entry that opened the vote
      * @param answer at most {@link org.consort.spi.protocol.Tally#ANSWER_LIMIT} bytes, copied. A member that has no answer must abstain with an empty
      *     one, so that the tally need not wait for it
      */
-    void answer(long ballot, ByteBuffer answer);
+    void answer(long voteId, ByteBuffer answer);
 
     /** Runs a task that may block on one of the group's worker threads. Use this for calls of user code. */
     void work(Runnable task);

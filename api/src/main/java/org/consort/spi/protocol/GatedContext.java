@@ -12,15 +12,15 @@ import org.consort.spi.transport.Channel;
  */
 public final class GatedContext implements ProtocolContext {
 
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private boolean shut;
     private boolean out;
     private boolean muted;
     private String why = "";
 
     /** Creates an open gate. */
-    public GatedContext(ProtocolContext sink) {
-        this.sink = sink;
+    public GatedContext(ProtocolContext context) {
+        this.context = context;
     }
 
     /** True if nothing is delivered any more. */
@@ -51,17 +51,17 @@ public final class GatedContext implements ProtocolContext {
 
     @Override
     public Channel.Offer send(MemberId to, Frame frame) {
-        return muted ? Channel.Offer.UNREACHABLE : sink.send(to, frame);
+        return muted ? Channel.Offer.UNREACHABLE : context.send(to, frame);
     }
 
     @Override
     public void store(Frame record) {
-        sink.store(record);
+        context.store(record);
     }
 
     @Override
     public long sync() {
-        return sink.sync();
+        return context.sync();
     }
 
     /** Passes the view on, and then shuts the gate. */
@@ -69,32 +69,32 @@ public final class GatedContext implements ProtocolContext {
     public void resumed(View view) {
         if (!shut) {
             shut();
-            sink.resumed(view);
+            context.resumed(view);
         }
     }
 
     @Override
     public Frame frame() {
-        return sink.frame();
+        return context.frame();
     }
 
     @Override
     public void deliver(Block block, long firstIndex) {
         if (!shut) {
-            sink.deliver(block, firstIndex);
+            context.deliver(block, firstIndex);
         }
     }
 
     /** False if the gate is shut: a protocol that was stopped continues silently and releases what it holds. */
     @Override
     public boolean isOver() {
-        return !shut && sink.isOver();
+        return !shut && context.isOver();
     }
 
     @Override
     public void install(View view) {
         if (!shut) {
-            sink.install(view);
+            context.install(view);
         }
     }
 
@@ -104,7 +104,7 @@ public final class GatedContext implements ProtocolContext {
         boolean says = !shut;
         end();
         if (says) {
-            sink.excluded(reason);
+            context.excluded(reason);
         }
     }
 
@@ -113,33 +113,33 @@ public final class GatedContext implements ProtocolContext {
     public void stalled(String now) {
         if (!shut && !why.equals(now)) {
             why = now;
-            sink.stalled(now);
+            context.stalled(now);
         }
     }
 
     @Override
     public boolean leavesOut(Collection<MemberId> members) {
-        return sink.leavesOut(members);
+        return context.leavesOut(members);
     }
 
     @Override
     public void collected(Tally tally) {
         if (!shut) {
-            sink.collected(tally);
+            context.collected(tally);
         }
     }
 
     @Override
     public void readable(long token, long index) {
         if (!shut) {
-            sink.readable(token, index);
+            context.readable(token, index);
         }
     }
 
     @Override
     public void complain(MemberId peer, String reason) {
         if (!shut) {
-            sink.complain(peer, reason);
+            context.complain(peer, reason);
         }
     }
 }

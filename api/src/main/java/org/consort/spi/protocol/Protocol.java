@@ -28,7 +28,7 @@ import org.consort.spi.Slab;
 public interface Protocol {
 
     /** Starts the protocol. This is the first call, except for a machine that recovers, see {@link #resume}. */
-    void start(EpochStart handover, long nowNanos);
+    void start(EpochStart start, long nowNanos);
 
     /** True if {@link #submit} accepts another block now; false when the window is full. */
     boolean accepts();
@@ -88,11 +88,11 @@ public interface Protocol {
      * Adds this member's answer to a vote, if the protocol can collect answers. Every member of the view is expected to answer.
      * {@link ProtocolContext#collected} reports the collected answers at one member. A change of the view may lose a collection; the caller then asks again.
      *
-     * @param ballot identifies the vote
+     * @param voteId identifies the vote
      * @param answer at most {@link Tally#ANSWER_LIMIT} bytes, copied; an empty one abstains, so that nobody waits for it
      * @return false if the protocol does not collect answers; the host then sends the answer through the log
      */
-    default boolean vote(long ballot, ByteBuffer answer) {
+    default boolean vote(long voteId, ByteBuffer answer) {
         return false;
     }
 
@@ -140,9 +140,9 @@ public interface Protocol {
      * <p>The protocol accepts no submissions. Together with the other members that have returned, it finds out which entries may have been
      * acknowledged, and delivers them. It then ends the epoch with a view of those members under their present identities: {@link ProtocolContext#resumed}.
      *
-     * @param handover the state of the snapshot that belongs to the first record; without records, the beginning of the epoch
+     * @param start the state of the snapshot that belongs to the first record; without records, the beginning of the epoch
      */
-    default void resume(EpochStart handover, long nowNanos) {
+    default void resume(EpochStart start, long nowNanos) {
         throw new IllegalStateException("this protocol stores no records");
     }
 

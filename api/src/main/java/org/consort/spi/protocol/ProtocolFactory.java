@@ -46,5 +46,5 @@ public interface ProtocolFactory {
      *
      * @param settings settings that were checked before
      */
-    Protocol create(Settings settings, MemberId self, ProtocolContext sink);
+    Protocol create(Settings settings, MemberId self, ProtocolContext context);
 }

@@ -8,10 +8,10 @@ import java.util.TreeMap;
 /**
  * Collected answers to a vote, possibly only of some members. The model that started the vote merges the tallies.
  *
- * @param ballot identifies the vote
+ * @param voteId identifies the vote
  * @param answers read-only bytes by the ordinal of the member that answered, smallest first
  */
-public record Tally(long ballot, Map<Integer, ByteBuffer> answers) {
+public record Tally(long voteId, Map<Integer, ByteBuffer> answers) {
 
     /** Maximum size of an answer, in bytes. For a larger result, answer with its digest. */
     public static final int ANSWER_LIMIT = 1 << 10;

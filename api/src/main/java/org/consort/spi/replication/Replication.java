@@ -8,37 +8,37 @@ import java.util.List;
 import org.consort.MemberId;
 
 /**
- * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one, whether it carries the
+ * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one, whether it replicates the
  * service or not.
  *
- * <p><em>Log events</em> ({@link #ordered}, {@link #said}, {@link #changed}) come in the same order at all members. Only they may change the state
+ * <p><em>Log events</em> ({@link #ordered}, {@link #received}, {@link #changed}) come in the same order at all members. Only they may change the state
  * that {@link #save} writes. <em>Local events</em> ({@link #executed}, {@link #attempted}) come only where the object is. If they matter to other
- * members, the algorithm has to {@linkplain ReplicationContext#say send a message}. All methods are called on the group's thread, so they must not block. They must
+ * members, the algorithm has to {@linkplain ReplicationContext#send send a message}. All methods are called on the group's thread, so they must not block. They must
  * not read a clock or a random source.
  */
 public interface Replication {
 
-    /** A call was added to the log, and at least one member carries the service. Only here {@link ReplicationContext#refuse} may be called. */
+    /** A call was added to the log, and at least one member replicates the service. Only here {@link ReplicationContext#refuse} may be called. */
     void ordered(ServiceCall call);
 
     /**
-     * A carrier's message was added to the log.
+     * A replica's message was added to the log.
      *
-     * @param by the sender, which still carries the service
+     * @param by the sender, which still replicates the service
      * @param message borrowed for the call; not trusted
      * @throws IllegalArgumentException if the message is invalid: it is then ignored
      */
-    void said(MemberId by, ByteBuffer message, long index);
+    void received(MemberId by, ByteBuffer message, long index);
 
     /**
-     * The carriers of the service or the members of the group have changed. Also called once at the beginning of each incarnation, and after
+     * The replicas of the service or the members of the group have changed. Also called once at the beginning of each incarnation, and after
      * {@link #restore}.
      *
-     * @param carriers the members whose objects serve now, longest-serving first
+     * @param replicas the members whose objects serve now, longest-serving first
      * @param present the members of the group
      * @param index position of the change in the log
      */
-    void changed(List<MemberId> carriers, List<MemberId> present, long index);
+    void changed(List<MemberId> replicas, List<MemberId> present, long index);
 
     /** This member's object has executed a call of {@link ReplicationContext#execute}. The calls are reported in their order. */
     default void executed(ServiceCall call, ByteBuffer result) {}

@@ -16,5 +16,5 @@ public interface ReplicationAlgorithm {
     /**
      * Creates the algorithm's state for one service at one member, for one incarnation of the member. It begins in the state before the first call.
      */
-    Replication begin(ReplicationContext site);
+    Replication create(ReplicationContext context);
 }

@@ -17,16 +17,16 @@ public interface ReplicationContext {
     MemberId self();
 
     /** Whether a member whose results differ must leave the group. */
-    boolean compares();
+    boolean ejectsOnMismatch();
 
     /** Whether this member's object has executed all its calls; false if there is no object. */
     boolean isIdle();
 
-    /** For a log event: the objects of all carriers execute this call. */
+    /** For a log event: the objects of all replicas execute this call. */
     void execute(ServiceCall call);
 
     /**
-     * For a log event: changes the state of the service at all carriers.
+     * For a log event: changes the state of the service at all replicas.
      *
      * @param own true at the member whose object has this change already, from its {@link #attempt}
      */
@@ -34,19 +34,19 @@ public interface ReplicationContext {
 
     /**
      * This member's object executes these calls now, before their outcome is in the log. If the results become too large, it executes only some of
-     * them, but at least one. There can be only one attempt at a time: it ends with {@link #apply} of its change, or with {@link #forget}.
+     * them, but at least one. There can be only one attempt at a time: it ends with {@link #apply} of its change, or with {@link #discardAttempt}.
      */
     void attempt(List<ServiceCall> calls);
 
     /** Discards the present attempt: the object gets the state that is in the log again. */
-    void forget();
+    void discardAttempt();
 
     /**
      * Submits a message to the log. It is repeated until it is ordered, or until this member's object stops serving. Messages may be reordered.
      *
-     * @param message copied; {@link Replication#said} receives it
+     * @param message copied; {@link Replication#received} receives it
      */
-    void say(ByteBuffer message);
+    void send(ByteBuffer message);
 
     /** Gives the caller the result, if the caller is at this member and has no answer yet. */
     void answer(long call, ByteBuffer result);
@@ -64,8 +64,8 @@ public interface ReplicationContext {
     void demote(MemberId member, String why);
 
     /**
-     * For a log event: the results of a member differ from the majority's. This is counted. If {@link #compares} is true, the member leaves the
+     * For a log event: the results of a member differ from the majority's. This is counted. If {@link #ejectsOnMismatch} is true, the member leaves the
      * group.
      */
-    void dissent(MemberId member, String why);
+    void mismatch(MemberId member, String why);
 }

@@ -13,10 +13,10 @@ import org.consort.MemberId;
 public record ServiceCall(long index, MemberId origin, ByteBuffer request) {
 
     /** Maximum size of a request, in bytes. */
-    public static final int REQUEST_BYTES = 1 << 20;
+    public static final int MAX_REQUEST_BYTES = 1 << 20;
 
     /** Maximum size of a result, in bytes. */
-    public static final int RESULT_BYTES = 1 << 20;
+    public static final int MAX_RESULT_BYTES = 1 << 20;
 
     /** The request. Each call returns a buffer with its own position. */
     @Override

@@ -15,7 +15,7 @@ public record StateChange(boolean whole, ByteBuffer bytes) {
             new StateChange(false, ByteBuffer.allocate(0).asReadOnlyBuffer());
 
     /** Maximum size of a change, in bytes. */
-    public static final int BYTES = 16 << 20;
+    public static final int MAX_BYTES = 16 << 20;
 
     /** The bytes. Each call returns a buffer with its own position. */
     @Override

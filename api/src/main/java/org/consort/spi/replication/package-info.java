@@ -3,7 +3,7 @@
  * {@code hot-standby}, use the same SPI.
  *
  * <p>Read {@link org.consort.spi.replication.Replication} first: a deterministic state machine over the log entries of one service. The host decides
- * which members carry the service, transfers its state, and answers the callers.
+ * which members replicate the service, transfers its state, and answers the callers.
  */
 @Export
 @Version("0.1.0")

@@ -32,7 +32,7 @@ final class AgreementHandlers {
         return List.of(
                 Route.get(AGREEMENTS, AgreementHandlers::list),
                 Route.get(AGREEMENT, request -> ApiResponse.of(facts(named(request)))),
-                Route.of("PUT", AGREEMENT, AgreementHandlers::open).fields("kind", "epsilon", "contraction"),
+                Route.of("PUT", AGREEMENT, AgreementHandlers::open).fields("kind", "epsilon", "function"),
                 Route.of("DELETE", AGREEMENT, AgreementHandlers::drop),
                 Route.of("POST", AGREEMENT + "/propose", AgreementHandlers::propose)
                         .fields("value"),
@@ -93,7 +93,7 @@ final class AgreementHandlers {
         Map<String, Object> facts = new LinkedHashMap<>();
         if (kind instanceof CustomKind own) {
             facts.put("kind", "own");
-            facts.put("contraction", own.contraction());
+            facts.put("function", own.function());
         } else {
             facts.put("kind", kind instanceof MaxMap ? "join" : kind instanceof Average ? "average" : "midpoint");
         }
@@ -112,8 +112,8 @@ final class AgreementHandlers {
 
     private static AgreementKind<?> kind(ApiRequest request, JsonFields fields) {
         String name = fields.text("kind");
-        if (fields.has("contraction") != name.equals("own")) {
-            throw fields.wrong("contraction", "names the function of kind 'own' and is not allowed with other kinds");
+        if (fields.has("function") != name.equals("own")) {
+            throw fields.wrong("function", "names the function of kind 'own' and is not allowed with other kinds");
         }
         if (fields.has("epsilon") && name.equals("join")) {
             throw fields.wrong(
@@ -124,7 +124,7 @@ final class AgreementHandlers {
             case "join" -> new MaxMap();
             case "midpoint" -> new Midpoint(epsilon);
             case "average" -> new Average(epsilon);
-            case "own" -> new CustomKind(fields.text("contraction"), epsilon);
+            case "own" -> new CustomKind(fields.text("function"), epsilon);
             default ->
                 throw fields.wrong(
                         "kind",

@@ -36,7 +36,7 @@ final class ControlHandlers {
                                 "where",
                                 "rule",
                                 "limitMillis",
-                                "ejectDissenters"));
+                                "ejectOnMismatch"));
     }
 
     private static ApiResponse history(ApiRequest request) {
@@ -75,7 +75,7 @@ final class ControlHandlers {
                 target(fields),
                 rule(fields.textIf("rule").orElse("all")),
                 fields.millis("limitMillis").orElse(limit(request)),
-                fields.flag("ejectDissenters")));
+                fields.flag("ejectOnMismatch")));
         Conclusion conclusion =
                 request.await(request.model(Control.class).submit(change)).orElseThrow(() -> Refusals.late(request));
         if (conclusion instanceof Conclusion.Rejected no) {

@@ -28,7 +28,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 public final class EquilibriumCommands {
 
     static final String USAGE =
-            "consort:equilibrium list|open NAME join/midpoint/average/own:CONTRACTION|propose NAME VALUE|view NAME|freeze NAME|"
+            "consort:equilibrium list|open NAME join/midpoint/average/own:FUNCTION|propose NAME VALUE|view NAME|freeze NAME|"
                     + "drop NAME [--epsilon NUMBER] [--force] [--group GROUP] [--wait SECONDS] [--json] [--watch]";
     private static final List<String> VERBS = List.of("list", "open", "propose", "view", "freeze", "drop");
     private static final int MOST_WORDS = 3;

@@ -40,7 +40,7 @@ public final class ServiceCommands {
         groups.remove(group);
     }
 
-    /** Shows the services of a group, the members that carry them, and the reason if this node's object does not serve. */
+    /** Shows the services of a group, the members that replicate them, and the reason if this node's object does not serve. */
     public void service(CommandSession session, Object[] given) {
         Arguments arguments = new Arguments(USAGE, given);
         List<String> words = arguments.words(1);
@@ -49,23 +49,23 @@ public final class ServiceCommands {
             throw arguments.wrong("unknown subcommand '" + verb + "'; closest match: "
                     + NameSuggestions.to(verb, VERBS).get(0));
         }
-        TextTable table = new TextTable("service", "replication", "carriers", "calls", "dissents", "why");
+        TextTable table = new TextTable("service", "replication", "replicas", "calls", "mismatches", "detail");
         services(arguments)
                 .list()
                 .values()
                 .forEach(info -> table.row(
                         info.name(),
                         info.algorithm(),
-                        info.carriers().stream().map(ServiceCommands::text).toList(),
+                        info.replicas().stream().map(ServiceCommands::text).toList(),
                         info.calls(),
-                        info.dissents(),
-                        info.why().isEmpty() ? "-" : info.why()));
+                        info.mismatches(),
+                        info.detail().isEmpty() ? "-" : info.detail()));
         table.print(session.getConsole(), arguments.has("--json"));
     }
 
-    private static String text(ServiceInfo.Carrier carrier) {
-        String name = carrier.member().name();
-        return carrier.role() == ServiceInfo.Role.LIVE ? name : name + ":" + carrier.role();
+    private static String text(ServiceInfo.Replica replica) {
+        String name = replica.member().name();
+        return replica.role() == ServiceInfo.Role.READY ? name : name + ":" + replica.role();
     }
 
     private Services services(Arguments arguments) {

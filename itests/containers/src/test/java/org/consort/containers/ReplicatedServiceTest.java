@@ -31,7 +31,7 @@ class ReplicatedServiceTest {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 5;
     private static final int MORE = 50;
-    private static final Pattern FIRST = Pattern.compile("\"service\":\"hot-standby\".*?\"carriers\":\\[\"(\\w+)");
+    private static final Pattern FIRST = Pattern.compile("\"service\":\"hot-standby\".*?\"replicas\":\\[\"(\\w+)");
     private static final Pattern PAIR = Pattern.compile("([a-z.-]+)=(\\{[^}]*}|[^,{}]+)");
 
     @TempDir

@@ -126,25 +126,25 @@ final class ConsistencyChecker implements StateMachine {
         context.answer(entry.index(), ByteBuffer.allocate(Long.BYTES).putLong(0, digest));
         if (member) {
             unheard.put(entry.index(), questions);
-            unheard.forEach((ballot, when) -> check(
+            unheard.forEach((voteId, when) -> check(
                     questions - when <= timeoutQuestions,
-                    "the answer to " + ballot + " is not in the log at " + entry.index()));
+                    "the answer to " + voteId + " is not in the log at " + entry.index()));
         }
         return NOTHING;
     }
 
     @Override
     public void tallied(Tally tally, long index) {
-        Long expected = asked.get(tally.ballot());
+        Long expected = asked.get(tally.voteId());
         if (expected == null) {
             return;
         }
         tally.answers().forEach((ordinal, answer) -> {
-            check(answer.getLong(0) == expected, "member " + ordinal + " is in another state at " + tally.ballot());
+            check(answer.getLong(0) == expected, "member " + ordinal + " is in another state at " + tally.voteId());
             mix(ordinal);
         });
         mix(index);
-        ordinal().filter(tally.answers()::containsKey).ifPresent(own -> unheard.remove(tally.ballot()));
+        ordinal().filter(tally.answers()::containsKey).ifPresent(own -> unheard.remove(tally.voteId()));
     }
 
     private Optional<Integer> ordinal() {

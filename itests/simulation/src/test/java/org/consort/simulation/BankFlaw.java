@@ -127,8 +127,8 @@ enum BankFlaw {
         }
 
         @Override
-        public void answer(long ballot, ByteBuffer answer) {
-            context.answer(ballot, answer);
+        public void answer(long voteId, ByteBuffer answer) {
+            context.answer(voteId, answer);
         }
 
         @Override

@@ -49,7 +49,7 @@ final class ControlWorkload extends WrappedFactory {
     private final Flaw flaw;
 
     /** What goes wrong at one member, once. */
-    record Flaw(String member, boolean dissents, boolean fails) {
+    record Flaw(String member, boolean diverges, boolean fails) {
         static final Flaw NONE = new Flaw("", false, false);
     }
 
@@ -115,7 +115,7 @@ final class ControlWorkload extends WrappedFactory {
                     text,
                     control.submit(Change.of(conclusions.size() % 4 == 0 ? LEDGER : LINES, text)
                             .decidedBy(CommitRule.majority())
-                            .ejectingDissenters()));
+                            .ejectingOnMismatch()));
         }
 
         List<String> all() {
@@ -176,7 +176,7 @@ final class ControlWorkload extends WrappedFactory {
 
         @Override
         public ByteBuffer prepare(ChangeExecution execution) {
-            return flaw.dissents() && isTheTime() ? ByteBuffer.wrap(new byte[] {1}) : EMPTY;
+            return flaw.diverges() && isTheTime() ? ByteBuffer.wrap(new byte[] {1}) : EMPTY;
         }
 
         @Override

@@ -21,8 +21,8 @@ class EjectionTest {
 
     @Test
     void a_member_whose_result_differs_is_ejected_and_rejoins_with_equal_state() {
-        for (String dissenter : List.of("a", "c")) {
-            pass(new Flaw(dissenter, true, false));
+        for (String diverging : List.of("a", "c")) {
+            pass(new Flaw(diverging, true, false));
         }
     }
 

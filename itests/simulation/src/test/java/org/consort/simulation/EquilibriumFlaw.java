@@ -89,8 +89,8 @@ enum EquilibriumFlaw {
         }
 
         @Override
-        public void answer(long ballot, ByteBuffer answer) {
-            context.answer(ballot, answer);
+        public void answer(long voteId, ByteBuffer answer) {
+            context.answer(voteId, answer);
         }
 
         @Override

@@ -186,8 +186,8 @@ enum MemoryFlaw {
         }
 
         @Override
-        public void answer(long ballot, ByteBuffer answer) {
-            context.answer(ballot, answer);
+        public void answer(long voteId, ByteBuffer answer) {
+            context.answer(voteId, answer);
         }
 
         @Override

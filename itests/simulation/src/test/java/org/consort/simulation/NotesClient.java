@@ -16,7 +16,7 @@ import org.consort.service.Services;
 import org.consort.testkit.check.CallsExactlyOnce.Told;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Carries services at a node, removes them and brings them back, and calls them; records the answers that it gets. */
+/** Replicates services at a node, removes them and brings them back, and calls them; records the answers that it gets. */
 final class NotesClient {
 
     /** The services. The last one saves its whole state each time, and is replicated like the others. */
@@ -27,7 +27,7 @@ final class NotesClient {
     private final String name;
     private final Services services;
     private final Map<String, NotesObject> objects = new HashMap<>();
-    private final Map<String, Registration> carried = new HashMap<>();
+    private final Map<String, Registration> registered = new HashMap<>();
     private final Map<String, Set<String>> open = new HashMap<>();
     private int number;
 
@@ -36,19 +36,19 @@ final class NotesClient {
         this.random = random;
         this.name = name;
         this.services = services;
-        SERVICES.forEach(this::carry);
+        SERVICES.forEach(this::replicate);
     }
 
-    private void carry(String service) {
+    private void replicate(String service) {
         String lineage = name + "." + ++number;
         String pen = service.equals("active") ? "" : "@" + lineage;
         NotesObject object =
                 service.equals("whole") ? new NotesObject(lineage, pen) : new NotesObject.Growing(lineage, pen);
         objects.put(service, object);
-        carried.put(
+        registered.put(
                 service,
                 services.replicate(Notebook.class, service, object)
-                        .by(service.equals("whole") ? "hot-standby" : service));
+                        .using(service.equals("whole") ? "hot-standby" : service));
     }
 
     void act() {
@@ -56,14 +56,14 @@ final class NotesClient {
         switch (random.below(24)) {
             case 0 -> read(service, Optional.empty());
             case 1 -> {
-                Registration registration = carried.remove(service);
+                Registration registration = registered.remove(service);
                 if (registration != null) {
                     registration.close();
                 }
             }
             case 2, 3, 4, 5 -> {
-                if (!carried.containsKey(service)) {
-                    carry(service);
+                if (!registered.containsKey(service)) {
+                    replicate(service);
                 }
             }
             default -> add(service);
@@ -111,9 +111,9 @@ final class NotesClient {
 
     private boolean isLive(String service, MemberId self) {
         ServiceInfo info = services.list().get(service);
-        return carried.containsKey(service)
+        return registered.containsKey(service)
                 && info != null
-                && info.carriers().contains(new ServiceInfo.Carrier(self, ServiceInfo.Role.LIVE, Map.of()));
+                && info.replicas().contains(new ServiceInfo.Replica(self, ServiceInfo.Role.READY, Map.of()));
     }
 
     /** Compares what this node's object has in common with the page: the object may be ahead of the log, or behind it. */

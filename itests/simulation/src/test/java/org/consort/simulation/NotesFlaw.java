@@ -46,27 +46,27 @@ enum NotesFlaw {
         }
 
         @Override
-        public Replication begin(ReplicationContext site) {
-            return new Flawed(algorithm.begin(site), site, flaw);
+        public Replication create(ReplicationContext context) {
+            return new Flawed(algorithm.create(context), context, flaw);
         }
     }
 
     private static final class Flawed implements Replication {
         private final Replication replication;
-        private final ReplicationContext site;
+        private final ReplicationContext context;
         private final NotesFlaw flaw;
         private final Deque<ServiceCall> last = new ArrayDeque<>();
-        private List<MemberId> carriers = List.of();
+        private List<MemberId> replicas = List.of();
 
-        Flawed(Replication replication, ReplicationContext site, NotesFlaw flaw) {
+        Flawed(Replication replication, ReplicationContext context, NotesFlaw flaw) {
             this.replication = replication;
-            this.site = site;
+            this.context = context;
             this.flaw = flaw;
         }
 
         @Override
         public void ordered(ServiceCall call) {
-            boolean skips = flaw == SKIPS_CALLS && site.self().name().equals("b") && call.index() % 13 == 0;
+            boolean skips = flaw == SKIPS_CALLS && context.self().name().equals("b") && call.index() % 13 == 0;
             if (!skips) {
                 replication.ordered(call);
             }
@@ -77,15 +77,15 @@ enum NotesFlaw {
         }
 
         @Override
-        public void said(MemberId by, ByteBuffer message, long index) {
-            replication.said(by, message, index);
+        public void received(MemberId by, ByteBuffer message, long index) {
+            replication.received(by, message, index);
         }
 
         @Override
         public void changed(List<MemberId> now, List<MemberId> present, long index) {
             boolean another =
-                    !carriers.isEmpty() && !now.isEmpty() && !now.get(0).equals(carriers.get(0));
-            carriers = now;
+                    !replicas.isEmpty() && !now.isEmpty() && !now.get(0).equals(replicas.get(0));
+            replicas = now;
             replication.changed(now, present, index);
             if (another && flaw == REPEATS_AFTER_TAKEOVER) {
                 last.forEach(replication::ordered);
@@ -101,7 +101,7 @@ enum NotesFlaw {
         public void attempted(SpeculativeResult attempt) {
             if (flaw == TELLS_TOO_SOON) {
                 for (int i = 0; i < attempt.calls().size(); i++) {
-                    site.answer(
+                    context.answer(
                             attempt.calls().get(i).index(), attempt.results().get(i));
                 }
             }

@@ -58,12 +58,12 @@ final class VoteAnswers {
         for (Map.Entry<Integer, ByteBuffer> answer : tally.answers().entrySet()) {
             part.put(answer.getKey(), answer.getValue());
             if (part.size() == TALLY_ANSWERS_LIMIT) {
-                submit(new Tally(tally.ballot(), part));
+                submit(new Tally(tally.voteId(), part));
                 part.clear();
             }
         }
         if (!part.isEmpty()) {
-            submit(new Tally(tally.ballot(), part));
+            submit(new Tally(tally.voteId(), part));
         }
     }
 
@@ -71,7 +71,7 @@ final class VoteAnswers {
     Tally tallied(ByteReader in, int ownOrdinal) {
         Tally tally = read(in);
         if (tally.answers().containsKey(ownOrdinal)) {
-            open.remove(tally.ballot());
+            open.remove(tally.voteId());
         }
         return tally;
     }
@@ -110,7 +110,7 @@ final class VoteAnswers {
 
     static byte[] write(Tally tally) {
         ByteWriter out =
-                new ByteWriter().putLong(tally.ballot()).putInt(tally.answers().size());
+                new ByteWriter().putLong(tally.voteId()).putInt(tally.answers().size());
         List<Integer> ordinals = new ArrayList<>(tally.answers().keySet());
         ordinals.sort(null);
         for (int ordinal : ordinals) {

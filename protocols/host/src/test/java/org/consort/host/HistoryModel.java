@@ -126,7 +126,7 @@ final class HistoryModel implements StateMachine {
     @Override
     public void tallied(Tally tally, long index) {
         tally.answers()
-                .forEach((ordinal, answer) -> tallies.computeIfAbsent(tally.ballot(), b -> new java.util.TreeMap<>())
+                .forEach((ordinal, answer) -> tallies.computeIfAbsent(tally.voteId(), b -> new java.util.TreeMap<>())
                         .put(
                                 ordinal,
                                 StandardCharsets.UTF_8

@@ -151,8 +151,8 @@ final class RingProtocol implements Protocol {
     }
 
     @Override
-    public boolean vote(long ballot, ByteBuffer answer) {
-        current().collector().answer(ballot, answer);
+    public boolean vote(long voteId, ByteBuffer answer) {
+        current().collector().answer(voteId, answer);
         return true;
     }
 

@@ -46,36 +46,36 @@ final class VoteCollector {
         this.wire = MessageKind.of(ring.view());
     }
 
-    void answer(long ballot, ByteBuffer answer) {
+    void answer(long voteId, ByteBuffer answer) {
         if (answer.remaining() > Tally.ANSWER_LIMIT) {
             throw new IllegalArgumentException("an answer of " + answer.remaining() + " bytes exceeds the limit of "
                     + Tally.ANSWER_LIMIT + ": send its digest instead");
         }
         ByteBuffer copy = ByteBuffer.allocate(answer.remaining());
         copy.put(answer.duplicate()).flip();
-        own.put(ballot, copy.asReadOnlyBuffer());
-        Map<Integer, ByteBuffer> soFar = waiting.remove(ballot);
+        own.put(voteId, copy.asReadOnlyBuffer());
+        Map<Integer, ByteBuffer> soFar = waiting.remove(voteId);
         if (ring.isNumberer()) {
-            pass(ballot, new TreeMap<>());
+            pass(voteId, new TreeMap<>());
         } else if (soFar != null) {
-            pass(ballot, soFar);
-        } else if (passedOn.containsKey(ballot)) {
-            comeOutAlone(ballot);
+            pass(voteId, soFar);
+        } else if (passedOn.containsKey(voteId)) {
+            comeOutAlone(voteId);
         } else {
-            dueNanos.putIfAbsent(ballot, UNTIMED);
+            dueNanos.putIfAbsent(voteId, UNTIMED);
         }
     }
 
     /** A record from the predecessor. */
     void take(ByteReader in) {
-        long ballot = in.getLong();
+        long voteId = in.getLong();
         Map<Integer, ByteBuffer> answers = read(in);
         in.atEnd();
-        if (own.containsKey(ballot)) {
-            pass(ballot, answers);
+        if (own.containsKey(voteId)) {
+            pass(voteId, answers);
         } else {
-            waiting.put(ballot, answers);
-            dueNanos.putIfAbsent(ballot, UNTIMED);
+            waiting.put(voteId, answers);
+            dueNanos.putIfAbsent(voteId, UNTIMED);
         }
     }
 
@@ -87,16 +87,16 @@ final class VoteCollector {
     /** Passes on records, and reports answers, that have waited too long. */
     void tick(long nowNanos) {
         for (Map.Entry<Long, Long> entry : List.copyOf(dueNanos.entrySet())) {
-            long ballot = entry.getKey();
+            long voteId = entry.getKey();
             if (entry.getValue().equals(UNTIMED)) {
-                dueNanos.put(ballot, nowNanos + TIMEOUT_NANOS);
+                dueNanos.put(voteId, nowNanos + TIMEOUT_NANOS);
             } else if (nowNanos >= entry.getValue()) {
-                dueNanos.remove(ballot);
-                Map<Integer, ByteBuffer> soFar = waiting.remove(ballot);
+                dueNanos.remove(voteId);
+                Map<Integer, ByteBuffer> soFar = waiting.remove(voteId);
                 if (soFar != null) {
-                    pass(ballot, soFar);
-                } else if (own.containsKey(ballot)) {
-                    comeOutAlone(ballot);
+                    pass(voteId, soFar);
+                } else if (own.containsKey(voteId)) {
+                    comeOutAlone(voteId);
                 }
             }
         }
@@ -119,34 +119,34 @@ final class VoteCollector {
         }
     }
 
-    private void comeOutAlone(long ballot) {
-        ByteBuffer mine = own.get(ballot);
+    private void comeOutAlone(long voteId) {
+        ByteBuffer mine = own.get(voteId);
         if (mine != null) {
-            sink.collected(new Tally(ballot, Map.of(ring.ordinal(ring.self()), mine)));
+            sink.collected(new Tally(voteId, Map.of(ring.ordinal(ring.self()), mine)));
         }
     }
 
-    private void pass(long ballot, Map<Integer, ByteBuffer> answers) {
-        dueNanos.remove(ballot);
-        ByteBuffer mine = own.get(ballot);
+    private void pass(long voteId, Map<Integer, ByteBuffer> answers) {
+        dueNanos.remove(voteId);
+        ByteBuffer mine = own.get(voteId);
         if (mine != null) {
             answers.put(ring.self(), mine);
         }
         if (ring.isLast()) {
             Map<Integer, ByteBuffer> byOrdinal = new TreeMap<>();
             answers.forEach((rank, answer) -> byOrdinal.put(ring.ordinal(rank), answer));
-            sink.collected(new Tally(ballot, byOrdinal));
+            sink.collected(new Tally(voteId, byOrdinal));
         } else {
-            passedOn.put(ballot, answers);
-            unsent.put(ballot, answers);
+            passedOn.put(voteId, answers);
+            unsent.put(voteId, answers);
         }
     }
 
-    private boolean send(long ballot, Map<Integer, ByteBuffer> answers) {
+    private boolean send(long voteId, Map<Integer, ByteBuffer> answers) {
         Map<ByteBuffer, List<Integer>> groups = new LinkedHashMap<>();
         answers.forEach((rank, answer) ->
                 groups.computeIfAbsent(answer, ignored -> new ArrayList<>()).add(rank));
-        Frame frame = wire.begin(sink.frame(), MessageKind.VOTE).putLong(ballot).putInt(groups.size());
+        Frame frame = wire.begin(sink.frame(), MessageKind.VOTE).putLong(voteId).putInt(groups.size());
         groups.forEach((answer, ranks) -> {
             frame.putInt(answer.remaining()).putCopy(answer).putInt(ranks.size());
             ranks.forEach(frame::putByte);

@@ -17,7 +17,7 @@ import org.consort.control.Target;
  *
  * @param token identifies the call at its submitter
  * @param deterministic whether all results must be the same
- * @param ejects whether dissenters are ejected
+ * @param ejects whether diverged members are ejected
  * @param limitMillis time until it expires
  * @param scope what it touches
  */

@@ -139,7 +139,7 @@ final class ControlApi implements Control {
         ChangeProposal proposal = new ChangeProposal(
                 token,
                 deterministic,
-                change.ejectDissenters(),
+                change.ejectOnMismatch(),
                 (int) change.limit().toMillis(),
                 scope,
                 change.target(),

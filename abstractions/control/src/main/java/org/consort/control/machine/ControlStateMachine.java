@@ -126,7 +126,7 @@ final class ControlStateMachine implements StateMachine {
     @Override
     public void tallied(Tally tally, long index) {
         enter();
-        PendingChange change = pending.get(tally.ballot());
+        PendingChange change = pending.get(tally.voteId());
         if (change == null) {
             // Already decided: late answers and repeated tallies change nothing.
             return;
@@ -326,11 +326,11 @@ final class ControlStateMachine implements StateMachine {
             handlerRegistry.settle(change, decision);
         }
         change.caller().ifPresent(c -> context.complete(() -> c.complete(new Conclusion.Decided(decision))));
-        ejectDissenters(change, results);
+        ejectDiverged(change, results);
         conflicts.remove(change).forEach(this::start);
     }
 
-    private void ejectDissenters(PendingChange change, List<Result> results) {
+    private void ejectDiverged(PendingChange change, List<Result> results) {
         if (change.proposal().ejects()) {
             results.stream()
                     .filter(r -> r.kind() == Result.Kind.DIVERGED)

@@ -43,7 +43,7 @@ final class DecisionArithmetic {
     }
 
     /** Marks the successes whose value is not the most frequent one. If several values are equally frequent, that of the oldest member counts. */
-    static List<Result> markDissent(List<Result> results) {
+    static List<Result> markDiverged(List<Result> results) {
         Map<ByteBuffer, Integer> frequency = new LinkedHashMap<>();
         results.stream()
                 .filter(r -> r.kind() == Result.Kind.SUCCEEDED)

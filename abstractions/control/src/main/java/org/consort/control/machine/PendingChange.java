@@ -95,7 +95,7 @@ final class PendingChange {
 
     List<Result> results() {
         List<Result> results = targets.stream().map(TargetState::result).toList();
-        return proposal.deterministic() ? DecisionArithmetic.markDissent(results) : results;
+        return proposal.deterministic() ? DecisionArithmetic.markDiverged(results) : results;
     }
 
     Optional<Boolean> verdict() {

@@ -136,9 +136,9 @@ class ControlTest {
     }
 
     @Test
-    void marks_and_ejects_a_dissenter_when_asked_to() {
+    void marks_and_ejects_a_diverged_member_when_asked_to() {
         Decision decision =
-                decide(change("differ@c").decidedBy(CommitRule.majority()).ejectingDissenters());
+                decide(change("differ@c").decidedBy(CommitRule.majority()).ejectingOnMismatch());
 
         assertEquals("COMMITTED SUCCEEDED SUCCEEDED DIVERGED", summary(decision));
         log.members.values().forEach(m -> assertEquals(List.of(log.get("c").self()), m.ejected()));

@@ -160,21 +160,21 @@ class InterleavingsTest {
         }
 
         private void tallySome() {
-            List<Long> ballots = new ArrayList<>(log.answers.keySet());
-            if (ballots.isEmpty()) {
+            List<Long> voteIds = new ArrayList<>(log.answers.keySet());
+            if (voteIds.isEmpty()) {
                 return;
             }
-            long ballot = ballots.get(random.nextInt(ballots.size()));
-            Map<Integer, ByteBuffer> all = log.answers.getOrDefault(ballot, Map.of());
+            long voteId = voteIds.get(random.nextInt(voteIds.size()));
+            Map<Integer, ByteBuffer> all = log.answers.getOrDefault(voteId, Map.of());
             Map<Integer, ByteBuffer> some = new TreeMap<>(all);
             some.keySet().removeIf(o -> random.nextInt(3) == 0);
-            log.tally(ballot, some);
+            log.tally(voteId, some);
             // Sometimes the log contains the same answers twice.
             if (random.nextInt(3) > 0) {
                 all.keySet().removeAll(some.keySet());
             }
             if (all.isEmpty()) {
-                log.answers.remove(ballot);
+                log.answers.remove(voteId);
             }
         }
 
@@ -233,7 +233,7 @@ class InterleavingsTest {
                     assertInstanceOf(Conclusion.Decided.class, call.join());
                 }
                 if (call.join() instanceof Conclusion.Decided decided) {
-                    noDissent(decided.decision());
+                    noneDiverged(decided.decision());
                 }
             });
             TestMember first = log.members.values().iterator().next();
@@ -251,8 +251,8 @@ class InterleavingsTest {
             }
         }
 
-        /** A dissenter would show that conflicting changes overlapped, or that a joiner adopted another state. */
-        private static void noDissent(Decision decision) {
+        /** A diverged member would show that conflicting changes overlapped, or that a joiner adopted another state. */
+        private static void noneDiverged(Decision decision) {
             assertEquals(0, DecisionArithmetic.count(decision.results(), Result.Kind.DIVERGED), decision.toString());
         }
 

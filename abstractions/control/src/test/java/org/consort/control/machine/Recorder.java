@@ -15,7 +15,7 @@ import org.consort.control.InlineHandler;
 
 /**
  * A handler that remembers what was committed. Its result is a digest of what it remembers, so targets whose histories
- * differ are dissenters. {@code fail@a} in an argument fails at member a, {@code differ@a} changes the result there.
+ * differ have diverged. {@code fail@a} in an argument fails at member a, {@code differ@a} changes the result there.
  */
 final class Recorder implements ChangeHandler {
 

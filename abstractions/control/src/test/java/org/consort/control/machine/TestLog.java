@@ -87,8 +87,8 @@ final class TestLog {
         answers.clear();
     }
 
-    void tally(long ballot, Map<Integer, ByteBuffer> some) {
-        Tally tally = new Tally(ballot, some);
+    void tally(long voteId, Map<Integer, ByteBuffer> some) {
+        Tally tally = new Tally(voteId, some);
         int index = events.size() + 1;
         events.add(m -> m.machine.tallied(tally, index));
     }
@@ -128,8 +128,8 @@ final class TestLog {
         submissions.add(() -> order(from, copy, outcome));
     }
 
-    void answer(TestMember from, long ballot, ByteBuffer answer) {
-        answers.computeIfAbsent(ballot, b -> new TreeMap<>()).put(from.member.ordinal(), TargetAnswer.copy(answer));
+    void answer(TestMember from, long voteId, ByteBuffer answer) {
+        answers.computeIfAbsent(voteId, b -> new TreeMap<>()).put(from.member.ordinal(), TargetAnswer.copy(answer));
     }
 
     void check(TestMember member) {

@@ -137,8 +137,8 @@ final class TestMember extends RecordingContext {
     }
 
     @Override
-    public void answer(long ballot, ByteBuffer answer) {
-        log.answer(this, ballot, answer);
+    public void answer(long voteId, ByteBuffer answer) {
+        log.answer(this, voteId, answer);
     }
 
     static Outcome acknowledged(long index, ByteBuffer result) {

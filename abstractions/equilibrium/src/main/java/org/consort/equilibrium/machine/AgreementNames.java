@@ -1,6 +1,6 @@
 package org.consort.equilibrium.machine;
 
-/** Checks the names of agreements and contractions. */
+/** Checks the names of agreements and move functions. */
 final class AgreementNames {
 
     private AgreementNames() {}

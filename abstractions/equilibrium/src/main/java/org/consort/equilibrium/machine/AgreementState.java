@@ -102,7 +102,7 @@ final class AgreementState {
         }
     }
 
-    /** Checks again whether the value can move, for example after a contraction was registered. */
+    /** Checks again whether the value can move, for example after a move function was registered. */
     void stir() {
         if (!isAtRest(exchange.rest())) {
             soon();

@@ -48,7 +48,7 @@ final class EquilibriumApi implements Equilibrium {
     private static <K extends AgreementKind<?>> K check(K kind) {
         requireNonNull(kind, "kind");
         if (kind instanceof CustomKind own) {
-            AgreementNames.check(own.contraction());
+            AgreementNames.check(own.function());
         }
         return kind;
     }
@@ -179,7 +179,7 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    public Registration contraction(String name, MoveFunction function) {
+    public Registration register(String name, MoveFunction function) {
         Registration registration = registry.add(AgreementNames.check(name), function);
         tell(machine -> machine.moves(name));
         return registration;

@@ -144,7 +144,7 @@ final class EquilibriumStateMachine implements StateMachine {
                 new MovementRule(
                         kind,
                         kind instanceof CustomKind own
-                                ? () -> registry.contraction(own.contraction())
+                                ? () -> registry.moveFunction(own.function())
                                 : () -> Optional.of(MovementRule::meetHalfWay)));
     }
 
@@ -258,11 +258,11 @@ final class EquilibriumStateMachine implements StateMachine {
         return agreement;
     }
 
-    /** A contraction was registered: the agreements that use it may move again. Group's thread. */
-    void moves(String contraction) {
+    /** A move function was registered: the agreements that use it may move again. Group's thread. */
+    void moves(String moveFunction) {
         for (AgreementState agreement : state.all()) {
             if (agreement.log().kind() instanceof CustomKind own
-                    && own.contraction().equals(contraction)) {
+                    && own.function().equals(moveFunction)) {
                 agreement.stir();
             }
         }

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this node keeps when its member rejoins under a new incarnation: the current state machine, the node's proposals, its subscriptions and its
- * contractions. Thread-safe.
+ * move functions. Thread-safe.
  */
 final class LocalRegistry {
 
     private final AtomicReference<@Nullable EquilibriumStateMachine> serving = new AtomicReference<>();
     private final LocalProposals proposals = new LocalProposals();
     private final List<SettledSubscription> subscriptions = new CopyOnWriteArrayList<>();
-    private final Map<String, MoveFunction> contractions = new ConcurrentHashMap<>();
+    private final Map<String, MoveFunction> moveFunctions = new ConcurrentHashMap<>();
     private final EquilibriumCounters counters = new EquilibriumCounters();
 
     /** Makes this the current state machine, which answers reads from now on. */
@@ -44,20 +44,20 @@ final class LocalRegistry {
         return counters;
     }
 
-    Optional<MoveFunction> contraction(String name) {
-        return Optional.ofNullable(contractions.get(name));
+    Optional<MoveFunction> moveFunction(String name) {
+        return Optional.ofNullable(moveFunctions.get(name));
     }
 
     /**
-     * Registers a contraction.
+     * Registers a move function.
      *
      * @throws IllegalArgumentException if one of this name is registered already
      */
     Registration add(String name, MoveFunction function) {
-        if (contractions.putIfAbsent(name, function) != null) {
+        if (moveFunctions.putIfAbsent(name, function) != null) {
             throw new IllegalArgumentException(
-                    "there is a contraction '" + name + "' already: close its registration first");
+                    "there is a move function '" + name + "' already: close its registration first");
         }
-        return () -> contractions.remove(name, function);
+        return () -> moveFunctions.remove(name, function);
     }
 }

@@ -17,13 +17,13 @@ import org.consort.equilibrium.MoveFunction;
 final class MovementRule {
 
     private final AgreementKind<?> kind;
-    private final Supplier<Optional<MoveFunction>> contraction;
+    private final Supplier<Optional<MoveFunction>> moveFunction;
     private volatile String trouble = "";
 
-    /** @param contraction the function that moves the value; empty while it is not registered at this node */
-    MovementRule(AgreementKind<?> kind, Supplier<Optional<MoveFunction>> contraction) {
+    /** @param moveFunction the function that moves the value; empty while it is not registered at this node */
+    MovementRule(AgreementKind<?> kind, Supplier<Optional<MoveFunction>> moveFunction) {
         this.kind = kind;
-        this.contraction = contraction;
+        this.moveFunction = moveFunction;
     }
 
     /** Moves to the middle of the smallest and the greatest value. Two members that have both heard from a third are half as far apart afterwards. */
@@ -50,7 +50,7 @@ final class MovementRule {
      * too.
      */
     NumberReport remember(NumberReport own, double value) {
-        return kind instanceof Average || contraction.get().isEmpty() ? own : own.hold(value);
+        return kind instanceof Average || moveFunction.get().isEmpty() ? own : own.hold(value);
     }
 
     /** This member's report with the mean of all proposals, its own included. */
@@ -63,9 +63,9 @@ final class MovementRule {
 
     /** This member's report after it has heard these values from others. */
     NumberReport approach(NumberReport own, double[] held) {
-        Optional<MoveFunction> moves = contraction.get();
+        Optional<MoveFunction> moves = moveFunction.get();
         if (moves.isEmpty()) {
-            trouble = "contraction '" + ((CustomKind) kind).contraction()
+            trouble = "move function '" + ((CustomKind) kind).function()
                     + "' is not registered at this node, which only follows the others: register it here too";
             return own.holdNothing();
         }
@@ -92,10 +92,10 @@ final class MovementRule {
                 trouble = "";
                 return to;
             }
-            trouble = "a contraction moved from " + from + " to " + to + ", which is not between " + hull.getMin()
+            trouble = "a move function moved from " + from + " to " + to + ", which is not between " + hull.getMin()
                     + " and " + hull.getMax() + ": it must stay between the values of the members";
         } catch (Throwable e) {
-            trouble = "a contraction failed: " + e;
+            trouble = "a move function failed: " + e;
         }
         return from;
     }
@@ -110,10 +110,10 @@ final class MovementRule {
      * @throws DeclinedException if it can't
      */
     void check() {
-        if (contraction.get().isEmpty()) {
+        if (moveFunction.get().isEmpty()) {
             throw new DeclinedException(
-                    AgreementError.NO_SUCH_CONTRACTION,
-                    "contraction '" + ((CustomKind) kind).contraction()
+                    AgreementError.NO_SUCH_FUNCTION,
+                    "move function '" + ((CustomKind) kind).function()
                             + "' is not registered at this node: register it first");
         }
     }

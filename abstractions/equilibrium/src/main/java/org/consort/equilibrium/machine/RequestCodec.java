@@ -62,7 +62,7 @@ final class RequestCodec {
         } else if (kind instanceof Average average) {
             out.u8(AVERAGE).f64(average.epsilon());
         } else if (kind instanceof CustomKind own) {
-            out.u8(OWN).f64(own.epsilon()).text(own.contraction());
+            out.u8(OWN).f64(own.epsilon()).text(own.function());
         } else {
             out.u8(JOIN);
         }
@@ -83,7 +83,7 @@ final class RequestCodec {
         }
     }
 
-    private static CustomKind own(double epsilon, String contraction) {
-        return new CustomKind(contraction, epsilon);
+    private static CustomKind own(double epsilon, String moveFunction) {
+        return new CustomKind(moveFunction, epsilon);
     }
 }

@@ -65,7 +65,7 @@ final class RequestReader {
         return value + 0.0;
     }
 
-    /** The name of an agreement or a contraction. */
+    /** The name of an agreement or a move function. */
     String name() {
         String name = text(Limits.NAME_CHARACTERS);
         if (!AgreementNames.isName(name)) {

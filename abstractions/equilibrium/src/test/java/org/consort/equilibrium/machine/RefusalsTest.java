@@ -65,7 +65,7 @@ class RefusalsTest {
         cluster.settled(load.open()).orThrow();
         Agreement<Double> other = equilibrium.agreement("load", new Average(0.2));
         refused(AgreementError.KIND_DIFFERS, "Average[epsilon=0.1]", () -> other.propose(1.0));
-        refused(AgreementError.KIND_DIFFERS, "Join", equilibrium.agreement("load", new MaxMap())::view);
+        refused(AgreementError.KIND_DIFFERS, "MaxMap", equilibrium.agreement("load", new MaxMap())::view);
         Reply<Long> reply = cluster.settled(other.open());
         assertEquals(Optional.of(AgreementError.KIND_DIFFERS), reply.refusal(), reply.toString());
         assertEquals(
@@ -131,12 +131,12 @@ class RefusalsTest {
     }
 
     @Test
-    void a_contraction_of_ones_own_is_registered_and_stays_between() {
+    void a_custom_move_function_is_registered_and_stays_between() {
         Agreement<Double> own = equilibrium.agreement("own", new CustomKind("wild", 0.1));
         cluster.settled(own.open()).orThrow();
-        refused(AgreementError.NO_SUCH_CONTRACTION, "register it first", () -> own.propose(1.0));
-        cluster.nodes.forEach(node -> node.api().contraction("wild", (from, others) -> 1e9));
-        refused("already", () -> equilibrium.contraction("wild", (from, others) -> from));
+        refused(AgreementError.NO_SUCH_FUNCTION, "register it first", () -> own.propose(1.0));
+        cluster.nodes.forEach(node -> node.api().register("wild", (from, others) -> 1e9));
+        refused("already", () -> equilibrium.register("wild", (from, others) -> from));
         own.propose(1.0);
         cluster.at(1).propose("own", own.kind(), 2.0);
         cluster.pass(100 * Cluster.GAP);
@@ -146,11 +146,11 @@ class RefusalsTest {
     }
 
     @Test
-    void who_lacks_a_contraction_follows() {
+    void a_member_without_the_move_function_follows() {
         Agreement<Double> own = equilibrium.agreement("own", new CustomKind("half", 0.1));
         cluster.settled(own.open()).orThrow();
         for (Cluster.Node node : List.of(cluster.nodes.get(0), cluster.nodes.get(1))) {
-            node.api().contraction("half", (from, others) -> (from + others[0]) / 2);
+            node.api().register("half", (from, others) -> (from + others[0]) / 2);
         }
         own.propose(1.0);
         cluster.at(1).propose("own", own.kind(), 2.0);

@@ -82,7 +82,7 @@ class UnreliableNetworkTest {
     }
 
     private void begin(Cluster.Node node) {
-        node.api().contraction("third", (own, others) -> {
+        node.api().register("third", (own, others) -> {
             double sum = 0;
             for (double other : others) {
                 sum += other;

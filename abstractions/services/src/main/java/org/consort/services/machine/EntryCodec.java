@@ -15,7 +15,7 @@ import org.consort.service.ServiceException;
 final class EntryCodec {
 
     static final int CALL = 1;
-    static final int CARRY = 2;
+    static final int REPLICATE = 2;
     static final int RETIRE = 3;
     static final int STATE = 4;
     static final int SAID = 5;
@@ -44,8 +44,8 @@ final class EntryCodec {
         });
     }
 
-    static ByteBuffer carry(CarryRequest request) {
-        return entry(CARRY, request::writeTo);
+    static ByteBuffer replicate(ReplicaRequest request) {
+        return entry(REPLICATE, request::writeTo);
     }
 
     static ByteBuffer retire(String service, boolean keeps) {

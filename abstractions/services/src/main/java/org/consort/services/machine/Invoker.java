@@ -59,7 +59,7 @@ final class Invoker {
      * @throws IllegalArgumentException if an argument can't be encoded
      */
     static byte[] request(Invocation invocation, ValueEncoding encoding, List<String> callers) throws IOException {
-        BoundedOutput bytes = new BoundedOutput(ServiceCall.REQUEST_BYTES);
+        BoundedOutput bytes = new BoundedOutput(ServiceCall.MAX_REQUEST_BYTES);
         String signature = invocation.method().signature();
         new DataOutputStream(bytes)
                 .writeUTF(callers.isEmpty() ? signature : signature + SEPARATOR + String.join(SEPARATOR, callers));

@@ -14,11 +14,11 @@ final class Limits {
     /** Maximum number of interfaces of a service. */
     static final int INTERFACES = 16;
 
-    /** Maximum number of members that carry a service. */
-    static final int CARRIERS = 1 << 12;
+    /** Maximum number of members that replicate a service. */
+    static final int REPLICAS = 1 << 12;
 
     /** Maximum size of a service's state. */
-    static final int STATE_BYTES = Replicated.STATE_BYTES;
+    static final int STATE_BYTES = Replicated.MAX_STATE_BYTES;
 
     /** Maximum number of operations since the last checkpoint. A member that exceeds it drops the state and fetches it again. */
     static final int OPERATIONS = 1 << 15;

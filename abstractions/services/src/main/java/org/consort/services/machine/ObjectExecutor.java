@@ -111,7 +111,7 @@ final class ObjectExecutor {
     }
 
     private StateChange change() throws IOException {
-        BoundedOutput out = new BoundedOutput(StateChange.BYTES);
+        BoundedOutput out = new BoundedOutput(StateChange.MAX_BYTES);
         if (registered.object() instanceof Incremental incremental) {
             incremental.takeChanges(out);
             return new StateChange(false, ByteBuffer.wrap(out.toByteArray()));

@@ -106,7 +106,7 @@ final class RegisteredObject {
                 spec.algorithm(),
                 encoding.name(),
                 !spec.stateless(),
-                spec.results() == ServiceSpec.Results.COMPARED,
+                spec.onMismatch() == ServiceSpec.MismatchPolicy.EJECT,
                 java.util.List.of(spec.type().getName()));
     }
 }

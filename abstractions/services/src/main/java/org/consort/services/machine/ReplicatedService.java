@@ -17,21 +17,21 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * One service at one member. Its carriers and the state of its replication algorithm are replicated; its {@link ServiceState} is local to this
+ * One service at one member. Its replicas and the state of its replication algorithm are replicated; its {@link ServiceState} is local to this
  * member. Group's thread.
  *
- * <p>A carrier has one of three roles. It is <em>live</em> if its object serves, <em>dormant</em> if it has the current state but no object, and
- * <em>fetching</em> while it gets the state from another carrier. A member that asks to carry the service and has the state up to that entry of the
- * log is live at once. If no carrier is left to get the state from, the next member founds the service anew.
+ * <p>A replica has one of three roles. It is <em>live</em> if its object serves, <em>dormant</em> if it has the current state but no object, and
+ * <em>fetching</em> while it gets the state from another replica. A member that asks to replicate the service and has the state up to that entry of the
+ * log is live at once. If no replica is left to get the state from, the next member founds the service anew.
  */
 final class ReplicatedService implements ReplicationContext {
 
     private final ServicesStateMachine machine;
-    private final Carriers carriers = new Carriers();
+    private final Replicas replicas = new Replicas();
     private ServiceDescriptor descriptor;
     private long generation;
     private final AtomicLong calls = new AtomicLong();
-    private final AtomicLong dissents = new AtomicLong();
+    private final AtomicLong mismatches = new AtomicLong();
     private Replication replication;
     private ServiceState serviceState;
     private Optional<ObjectStateFetch> fetch = Optional.empty();
@@ -44,7 +44,7 @@ final class ReplicatedService implements ReplicationContext {
     ReplicatedService(ServicesStateMachine machine, ServiceDescriptor descriptor, ReplicationAlgorithm algorithm) {
         this.machine = machine;
         this.descriptor = descriptor;
-        this.replication = algorithm.begin(this);
+        this.replication = algorithm.create(this);
         this.serviceState = new ServiceState(descriptor.stateful());
         this.shown = descriptor.info(0, List.of());
     }
@@ -69,12 +69,12 @@ final class ReplicatedService implements ReplicationContext {
         return replication;
     }
 
-    Carriers carriers() {
-        return carriers;
+    Replicas replicas() {
+        return replicas;
     }
 
-    Optional<Carrier> carrier(MemberId member) {
-        return carriers.of(member);
+    Optional<Replica> replica(MemberId member) {
+        return replicas.of(member);
     }
 
     Optional<ObjectStateFetch> fetch() {
@@ -82,10 +82,10 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     /** Restores the replicated state from a snapshot. Called before any other method. */
-    void restored(long itsGeneration, long itsCalls, List<Carrier> itsCarriers) {
+    void restored(long itsGeneration, long itsCalls, List<Replica> itsReplicas) {
         generation = itsGeneration;
         calls.set(itsCalls);
-        itsCarriers.forEach(carriers::put);
+        itsReplicas.forEach(replicas::put);
     }
 
     // Log events
@@ -110,37 +110,37 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     /**
-     * Handles a member's request to carry the service.
+     * Handles a member's request to replicate the service.
      *
      * @return the response to that member
      */
-    ByteBuffer carry(MemberId member, CarryRequest request, long index) {
+    ByteBuffer replicate(MemberId member, ReplicaRequest request, long index) {
         boolean here = machine.isHere(member);
         Optional<String> clash =
-                carriers.isEmpty() && !request.holds() ? Optional.empty() : descriptor.clash(request.descriptor());
+                replicas.isEmpty() && !request.holds() ? Optional.empty() : descriptor.clash(request.descriptor());
         if (clash.isPresent()) {
             return EntryCodec.refused(Outcome.Reason.REFUSED, clash.get());
         }
-        Optional<Carrier> serving = carrier(member).filter(carrier -> carrier.is(Role.LIVE) && request.object());
+        Optional<Replica> serving = replica(member).filter(replica -> replica.is(Role.READY) && request.object());
         boolean holds = request.holds() && request.generation() == generation;
         if (serving.isPresent()) {
-            carriers.put(Carrier.live(member, serving.get().since(), request.properties()));
-        } else if (holds || request.object() && !descriptor.stateful() && !carriers.isEmpty()) {
-            carriers.put(
+            replicas.put(Replica.live(member, serving.get().since(), request.properties()));
+        } else if (holds || request.object() && !descriptor.stateful() && !replicas.isEmpty()) {
+            replicas.put(
                     request.object()
-                            ? Carrier.live(member, index, request.properties())
-                            : Carrier.dormant(member, index));
+                            ? Replica.live(member, index, request.properties())
+                            : Replica.dormant(member, index));
             if (!descriptor.stateful() && here) {
                 serviceState.begin(new byte[0], List.of());
             }
-        } else if (request.object() && carriers.donor(member).isPresent()) {
-            carriers.put(Carrier.fetching(member, carriers.donor(member).get(), index, request.properties()));
+        } else if (request.object() && replicas.donor(member).isPresent()) {
+            replicas.put(Replica.fetching(member, replicas.donor(member).get(), index, request.properties()));
             // If the donor has lost the state meanwhile, it retires, and the member asks again.
-            if (carriers.donor(member).get().equals(self()) && serviceState.isCurrent()) {
+            if (replicas.donor(member).get().equals(self()) && serviceState.isCurrent()) {
                 machine.offers().begin(new ObjectStateOffer(descriptor.name(), index, member, serviceState));
             }
             fetch = here ? Optional.of(new ObjectStateFetch()) : fetch;
-        } else if (request.object() && request.founds() && carriers.isEmpty()) {
+        } else if (request.object() && request.founds() && replicas.isEmpty()) {
             found(member, request, index);
         } else {
             return EntryCodec.WAIT;
@@ -149,16 +149,16 @@ final class ReplicatedService implements ReplicationContext {
         return EntryCodec.ACCEPTED;
     }
 
-    private void found(MemberId member, CarryRequest request, long index) {
+    private void found(MemberId member, ReplicaRequest request, long index) {
         machine.lostAll(descriptor.name(), "all members that knew the result of the call are gone");
         descriptor = request.descriptor();
         generation = index;
-        replication = machine.algorithm(descriptor.algorithm()).begin(this);
+        replication = machine.algorithm(descriptor.algorithm()).create(this);
         serviceState.drop();
         serviceState = new ServiceState(descriptor.stateful());
         told = List.of();
         attempting = Optional.empty();
-        carriers.put(Carrier.live(member, index, request.properties()));
+        replicas.put(Replica.live(member, index, request.properties()));
         if (machine.isHere(member)) {
             serviceState.begin(request.initial(), List.of());
         }
@@ -167,17 +167,17 @@ final class ReplicatedService implements ReplicationContext {
 
     /** A member has lost its object, or its state. */
     void retire(MemberId member, boolean keeps, long index) {
-        boolean holds = carrier(member).filter(c -> !c.is(Role.FETCHING)).isPresent();
+        boolean holds = replica(member).filter(c -> !c.is(Role.FETCHING)).isPresent();
         if (keeps && holds && descriptor.stateful()) {
-            carriers.put(Carrier.dormant(member, index));
+            replicas.put(Replica.dormant(member, index));
         } else {
-            carriers.remove(member);
+            replicas.remove(member);
         }
         settle(index);
     }
 
     void chunk(MemberId by, ObjectStateChunk chunk, long index) {
-        Optional<Carrier> found = carriers.fetch(chunk.fetch());
+        Optional<Replica> found = replicas.fetch(chunk.fetch());
         if (found.isEmpty()
                 || found.get().donor().filter(by::equals).isEmpty()
                 || found.get().chunks() != chunk.number()) {
@@ -189,7 +189,7 @@ final class ReplicatedService implements ReplicationContext {
             fetch.ifPresent(half -> half.add(chunk.bytes()));
         }
         if (chunk.last()) {
-            carriers.put(Carrier.live(member, index, found.get().properties()));
+            replicas.put(Replica.live(member, index, found.get().properties()));
             if (here) {
                 // If the state is not complete, this member retires: its registration notices that the state is not
                 // current.
@@ -199,7 +199,7 @@ final class ReplicatedService implements ReplicationContext {
             }
             settle(index);
         } else {
-            carriers.put(found.get().further());
+            replicas.put(found.get().further());
         }
     }
 
@@ -208,7 +208,7 @@ final class ReplicatedService implements ReplicationContext {
             return;
         }
         try {
-            replication.said(by, message, index);
+            replication.received(by, message, index);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
@@ -216,9 +216,9 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     void viewChanged(long index) {
-        boolean had = !carriers.isEmpty();
-        carriers.retain(machine.present());
-        if (had && carriers.isEmpty()) {
+        boolean had = !replicas.isEmpty();
+        replicas.retain(machine.present());
+        if (had && replicas.isEmpty()) {
             machine.lostAll(
                     descriptor.name(),
                     "all members that had an object of service '" + descriptor.name() + "' are gone");
@@ -226,14 +226,14 @@ final class ReplicatedService implements ReplicationContext {
         settle(index);
     }
 
-    /** Notifies the algorithm of the present carriers, and starts this member's object if it may serve. */
+    /** Notifies the algorithm of the present replicas, and starts this member's object if it may serve. */
     void settle(long index) {
-        List<MemberId> live = carriers.live();
+        List<MemberId> live = replicas.live();
         boolean serves = live.contains(self());
         if (!serves) {
             serviceState.detach();
         }
-        if (carriers.all().stream().noneMatch(carrier -> machine.isHere(carrier.member()))) {
+        if (replicas.all().stream().noneMatch(replica -> machine.isHere(replica.member()))) {
             fetch = Optional.empty();
         }
         attach();
@@ -249,7 +249,7 @@ final class ReplicatedService implements ReplicationContext {
     /** Starts this member's object if it may serve. */
     private void attach() {
         boolean serves =
-                carrier(self()).filter(carrier -> carrier.is(Role.LIVE)).isPresent();
+                replica(self()).filter(replica -> replica.is(Role.READY)).isPresent();
         if (serves
                 && serviceState.isCurrent()
                 && serviceState.executor().isEmpty()
@@ -309,7 +309,7 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     @Override
-    public boolean compares() {
+    public boolean ejectsOnMismatch() {
         return descriptor.compares();
     }
 
@@ -346,14 +346,14 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     @Override
-    public void forget() {
+    public void discardAttempt() {
         attempting = Optional.empty();
         serviceState.detach();
         attach();
     }
 
     @Override
-    public void say(ByteBuffer message) {
+    public void send(ByteBuffer message) {
         machine.say(this, message);
     }
 
@@ -379,23 +379,23 @@ final class ReplicatedService implements ReplicationContext {
 
     @Override
     public void demote(MemberId member, String why) {
-        carriers.remove(member);
+        replicas.remove(member);
         if (member.equals(self())) {
             serviceState.drop();
         }
     }
 
     @Override
-    public void dissent(MemberId member, String why) {
-        dissents.incrementAndGet();
-        machine.counters().dissents.increment();
+    public void mismatch(MemberId member, String why) {
+        mismatches.incrementAndGet();
+        machine.counters().mismatches.increment();
         if (descriptor.compares()) {
             machine.context().eject(member, "service '" + descriptor.name() + "': " + why);
         }
     }
 
     private void show() {
-        ServiceInfo now = descriptor.info(generation, carriers.info());
+        ServiceInfo now = descriptor.info(generation, replicas.info());
         if (!now.equals(shown)) {
             shown = now;
             machine.shown();
@@ -412,9 +412,9 @@ final class ReplicatedService implements ReplicationContext {
                 last.algorithm(),
                 last.interfaces(),
                 last.generation(),
-                last.carriers(),
+                last.replicas(),
                 calls.get(),
-                dissents.get(),
+                mismatches.get(),
                 why);
     }
 }

@@ -72,7 +72,7 @@ final class ResultCodec {
     }
 
     private static ByteBuffer bytes(int kind, Text text) throws IOException {
-        BoundedOutput bytes = new BoundedOutput(ServiceCall.RESULT_BYTES);
+        BoundedOutput bytes = new BoundedOutput(ServiceCall.MAX_RESULT_BYTES);
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeByte(kind);
         text.writeTo(out);

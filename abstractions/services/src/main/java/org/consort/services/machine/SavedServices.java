@@ -49,11 +49,11 @@ record SavedServices(List<ReplicatedService> services) {
                 new ByteArrayInputStream(replicated, replicated.length - rest.remaining(), rest.remaining()));
         long generation = part.readLong();
         long calls = part.readLong();
-        List<Carrier> carriers = new ArrayList<>();
-        for (int left = count(part, Limits.CARRIERS); left > 0; left--) {
-            carriers.add(Carrier.read(part));
+        List<Replica> replicas = new ArrayList<>();
+        for (int left = count(part, Limits.REPLICAS); left > 0; left--) {
+            replicas.add(Replica.read(part));
         }
-        service.restored(generation, calls, carriers);
+        service.restored(generation, calls, replicas);
         service.replication().restore(part);
         if (part.available() > 0) {
             throw new IOException(part.available() + " bytes too many in the state of an algorithm");

@@ -9,7 +9,7 @@ final class ServiceCounters {
     final LongAdder unknown = new LongAdder();
     final LongAdder malformed = new LongAdder();
     final LongAdder failures = new LongAdder();
-    final LongAdder dissents = new LongAdder();
+    final LongAdder mismatches = new LongAdder();
     final LongAdder fetched = new LongAdder();
     final LongAdder founded = new LongAdder();
 }

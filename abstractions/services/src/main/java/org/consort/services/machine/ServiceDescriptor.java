@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.service.ServiceInfo;
 
-/** The properties of a service that must be the same at all its carriers. */
+/** The properties of a service that must be the same at all its replicas. */
 record ServiceDescriptor(
         String name, String algorithm, String encoding, boolean stateful, boolean compares, List<String> interfaces) {
 
@@ -14,7 +14,7 @@ record ServiceDescriptor(
         interfaces = List.copyOf(interfaces);
     }
 
-    /** Why an object with another descriptor can't carry this service; empty if it can. */
+    /** Why an object with another descriptor can't replicate this service; empty if it can. */
     Optional<String> clash(ServiceDescriptor other) {
         if (!algorithm.equals(other.algorithm)) {
             return Optional.of(differs("algorithm", algorithm, other.algorithm));
@@ -32,8 +32,8 @@ record ServiceDescriptor(
     }
 
     /** The service as users see it. */
-    ServiceInfo info(long generation, List<ServiceInfo.Carrier> carriers) {
-        return new ServiceInfo(name, algorithm, interfaces, generation, carriers, 0, 0, "");
+    ServiceInfo info(long generation, List<ServiceInfo.Replica> replicas) {
+        return new ServiceInfo(name, algorithm, interfaces, generation, replicas, 0, 0, "");
     }
 
     void writeTo(DataOutputStream out) throws IOException {

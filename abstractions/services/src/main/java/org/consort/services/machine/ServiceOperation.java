@@ -50,7 +50,7 @@ record ServiceOperation(long index, boolean call, boolean whole, MemberId origin
         long index = in.readLong();
         int flags = in.readUnsignedByte();
         MemberId origin = new MemberId(in.readUTF(), in.readLong());
-        byte[] bytes = SavedServices.bytes(in, Math.max(StateChange.BYTES, ServiceCall.REQUEST_BYTES));
+        byte[] bytes = SavedServices.bytes(in, Math.max(StateChange.MAX_BYTES, ServiceCall.MAX_REQUEST_BYTES));
         return new ServiceOperation(index, (flags & 1) != 0, (flags & 2) != 0, origin, bytes);
     }
 

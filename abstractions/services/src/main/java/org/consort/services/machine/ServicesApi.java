@@ -245,7 +245,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         Map<String, String> all = new TreeMap<>();
         all.put("services", String.valueOf(list().size()));
         all.put("services.calls", counters.calls.toString());
-        all.put("services.dissents", counters.dissents.toString());
+        all.put("services.mismatches", counters.mismatches.toString());
         all.put("services.failures", counters.failures.toString());
         all.put("services.fetched", counters.fetched.toString());
         all.put("services.founded", counters.founded.toString());

@@ -57,7 +57,7 @@ final class ServicesStateMachine implements StateMachine {
     private final MemberId self;
     private final AtomicReference<Optional<SavedServices>> restored = new AtomicReference<>(Optional.empty());
     private final Map<String, ReplicatedService> services = new ConcurrentSkipListMap<>();
-    private final Map<String, CarrierRegistration> registrations = new TreeMap<>();
+    private final Map<String, ReplicaRegistration> registrations = new TreeMap<>();
     private final Map<Long, PendingCall> awaiting = new TreeMap<>();
     private final Set<RegisteredObject> busy = new LinkedHashSet<>();
     private final ObjectStateOffers offers;
@@ -120,8 +120,8 @@ final class ServicesStateMachine implements StateMachine {
         return Optional.ofNullable(services.get(name));
     }
 
-    CarrierRegistration registration(String name) {
-        return registrations.computeIfAbsent(name, n -> new CarrierRegistration(this, n));
+    ReplicaRegistration registration(String name) {
+        return registrations.computeIfAbsent(name, n -> new ReplicaRegistration(this, n));
     }
 
     /** The present services, as users see them. Any thread. */
@@ -145,7 +145,7 @@ final class ServicesStateMachine implements StateMachine {
             RequestReader in = new RequestReader(entry.payload());
             return switch (in.u8()) {
                 case EntryCodec.CALL -> call(entry, in);
-                case EntryCodec.CARRY -> carry(entry, CarryRequest.read(in));
+                case EntryCodec.REPLICATE -> replicate(entry, ReplicaRequest.read(in));
                 case EntryCodec.RETIRE -> {
                     Optional<ReplicatedService> service = service(in.text());
                     boolean keeps = in.u8() == 1;
@@ -176,9 +176,9 @@ final class ServicesStateMachine implements StateMachine {
     private ByteBuffer remove(String name) {
         ReplicatedService service = services.get(name);
         if (service != null) {
-            List<MemberId> users = service.carriers().all().stream()
-                    .filter(carrier -> !carrier.is(Role.DORMANT))
-                    .map(Carrier::member)
+            List<MemberId> users = service.replicas().all().stream()
+                    .filter(replica -> !replica.is(Role.DORMANT))
+                    .map(Replica::member)
                     .toList();
             if (!users.isEmpty()) {
                 return EntryCodec.refused(
@@ -206,7 +206,8 @@ final class ServicesStateMachine implements StateMachine {
                             Outcome.Reason.NO_SUCH_TARGET,
                             "no member of the group has ever had a service '" + service + "'"));
         }
-        ServiceCall call = new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.copy(ServiceCall.REQUEST_BYTES)));
+        ServiceCall call =
+                new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.copy(ServiceCall.MAX_REQUEST_BYTES)));
         Optional<EntryCodec.Refusal> refusal = replicatedService.call(call, encoding);
         if (refusal.isPresent()) {
             return refused(entry, token, refusal.get());
@@ -234,9 +235,9 @@ final class ServicesStateMachine implements StateMachine {
 
     private boolean isServedElsewhere(String name) {
         return service(name).stream()
-                .flatMap(service -> service.info().carriers().stream())
-                .anyMatch(carrier ->
-                        carrier.role() == Role.LIVE && !carrier.member().equals(self));
+                .flatMap(service -> service.info().replicas().stream())
+                .anyMatch(replica ->
+                        replica.role() == Role.READY && !replica.member().equals(self));
     }
 
     private void order(PendingCall caller, String encoding, byte[] request) {
@@ -264,7 +265,7 @@ final class ServicesStateMachine implements StateMachine {
         return NOTHING;
     }
 
-    private ByteBuffer carry(Entry entry, CarryRequest request) {
+    private ByteBuffer replicate(Entry entry, ReplicaRequest request) {
         String name = request.descriptor().name();
         ReplicatedService service = services.get(name);
         if (service == null) {
@@ -286,7 +287,7 @@ final class ServicesStateMachine implements StateMachine {
                     this, request.descriptor(), algorithm(request.descriptor().algorithm()));
             services.put(name, service);
         }
-        return service.carry(entry.sender(), request, index);
+        return service.replicate(entry.sender(), request, index);
     }
 
     private String lacks(ServiceDescriptor descriptor) {
@@ -333,7 +334,7 @@ final class ServicesStateMachine implements StateMachine {
             return;
         }
         armed = false;
-        List.copyOf(registrations.values()).forEach(CarrierRegistration::tick);
+        List.copyOf(registrations.values()).forEach(ReplicaRegistration::tick);
         offers.goOn();
     }
 
@@ -387,7 +388,7 @@ final class ServicesStateMachine implements StateMachine {
 
     private void say(ReplicatedService service, long generation, ByteBuffer message) {
         boolean live =
-                service.carrier(self).filter(carrier -> carrier.is(Role.LIVE)).isPresent();
+                service.replica(self).filter(replica -> replica.is(Role.READY)).isPresent();
         if (!live || service.generation() != generation) {
             return;
         }
@@ -456,7 +457,7 @@ final class ServicesStateMachine implements StateMachine {
         return joined;
     }
 
-    /** The services or their carriers have changed. Listeners get the last of the changes that were made before they were called. */
+    /** The services or their replicas have changed. Listeners get the last of the changes that were made before they were called. */
     void shown() {
         if (joined && !showing.getAndSet(true)) {
             context.callback(() -> {

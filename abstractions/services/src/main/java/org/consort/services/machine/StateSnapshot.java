@@ -12,7 +12,7 @@ import java.util.List;
 import org.consort.spi.model.Snapshot;
 
 /**
- * Writes all services as they were at one index: their carriers, the states of their algorithms, and this member's {@linkplain ServiceState states}.
+ * Writes all services as they were at one index: their replicas, the states of their algorithms, and this member's {@linkplain ServiceState states}.
  * It does not need the objects, because a checkpoint and the operations since are bytes that never change. {@link SavedServices} reads it.
  */
 record StateSnapshot(List<Part> parts) implements Snapshot {
@@ -38,9 +38,9 @@ record StateSnapshot(List<Part> parts) implements Snapshot {
             service.descriptor().writeTo(out);
             out.writeLong(service.generation());
             out.writeLong(service.calls());
-            out.writeInt(service.carriers().all().size());
-            for (Carrier carrier : service.carriers().all()) {
-                carrier.writeTo(out);
+            out.writeInt(service.replicas().all().size());
+            for (Replica replica : service.replicas().all()) {
+                replica.writeTo(out);
             }
             service.replication().save(out);
         } catch (IOException e) {

@@ -1,5 +1,5 @@
 /**
- * The state machine of replicated services. It decides which members carry a service, transfers the state to those that lack it, and completes the
+ * The state machine of replicated services. It decides which members replicate a service, transfers the state to those that lack it, and completes the
  * callers' futures. How calls are executed is up to the service's {@link org.consort.spi.replication.Replication}.
  *
  * <p>Read {@link org.consort.services.machine.ServicesStateMachine} first, then {@link org.consort.services.machine.ReplicatedService}. Called on the

@@ -62,7 +62,7 @@ record ExportedService(
                 .orElse(ServiceSpec.ACTIVE);
         Object group = properties.apply(GROUP);
         if (group == null) {
-            throw wrong(object, GROUP + " is missing: it names the group whose members carry the service");
+            throw wrong(object, GROUP + " is missing: it names the group whose members replicate the service");
         }
         List<String> intents = Stream.of("intents", "intents.extra")
                 .flatMap(each -> strings(properties.apply(EXPORTED + each)).stream())
@@ -112,7 +112,7 @@ record ExportedService(
         if (flags.getOrDefault(RESULTS, false)) {
             builder = builder.ejectOnMismatch();
         }
-        return builder.by(algorithm);
+        return builder.using(algorithm);
     }
 
     private static Class<?> type(Object object, Function<String, @Nullable Object> properties) {

@@ -63,13 +63,13 @@ final class ImportedServices {
                 withdraw(name);
             }
         });
-        list.values().forEach(info -> served(info).ifPresent(carrier -> offer(info, carrier.properties())));
+        list.values().forEach(info -> served(info).ifPresent(replica -> offer(info, replica.properties())));
     }
 
     /** The longest-serving object; empty if none serves. */
-    private static Optional<ServiceInfo.Carrier> served(ServiceInfo info) {
-        return info.carriers().stream()
-                .filter(carrier -> carrier.role() == ServiceInfo.Role.LIVE)
+    private static Optional<ServiceInfo.Replica> served(ServiceInfo info) {
+        return info.replicas().stream()
+                .filter(replica -> replica.role() == ServiceInfo.Role.READY)
                 .findFirst();
     }
 

@@ -38,13 +38,13 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
             "(&(" + ExportedService.INTERFACES + "=*)(" + ExportedService.CONFIGS + "=consort.*))";
 
     /** An exported object in a group. It is registered while both are present. */
-    private record CarriedObject(ServiceReference<?> reference, String group) {}
+    private record ExportedObject(ServiceReference<?> reference, String group) {}
 
     private final BundleContext bundles;
     private final ServiceTracker<Object, ExportedService> tracker;
     private final Map<ServiceReference<?>, ExportedService> exports = new ConcurrentHashMap<>();
     private final Map<String, Services> groups = new ConcurrentHashMap<>();
-    private final Map<CarriedObject, Registration> carried = new ConcurrentHashMap<>();
+    private final Map<ExportedObject, Registration> registered = new ConcurrentHashMap<>();
     private final Map<String, ImportedServices> imports = new ConcurrentHashMap<>();
 
     /** Starts to track services. */
@@ -72,7 +72,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
                 "some services are not replicated in group " + group + "; the suppressed exceptions say why");
         exports.forEach((reference, exported) -> {
             try {
-                carry(new CarriedObject(reference, group), exported);
+                replicate(new ExportedObject(reference, group), exported);
             } catch (RuntimeException e) {
                 wrong.addSuppressed(e);
             }
@@ -90,17 +90,17 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
             if (gone != null) {
                 gone.close();
             }
-            exports.keySet().forEach(reference -> leave(new CarriedObject(reference, group)));
+            exports.keySet().forEach(reference -> leave(new ExportedObject(reference, group)));
         }
     }
 
     /** Registers an object with a group, or gives it its present properties if it is registered already. */
-    private void carry(CarriedObject object, ExportedService exported) {
+    private void replicate(ExportedObject object, ExportedService exported) {
         Services services = groups.get(object.group());
         if (services == null || !exported.group().equals(object.group())) {
             return;
         }
-        carried.compute(object, (o, last) -> {
+        registered.compute(object, (o, last) -> {
             Registration next = exported.register(services, ExportedService.properties(object.reference()));
             if (last != null) {
                 last.close();
@@ -112,8 +112,8 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
         }
     }
 
-    private void leave(CarriedObject object) {
-        Registration registration = carried.remove(object);
+    private void leave(ExportedObject object) {
+        Registration registration = registered.remove(object);
         if (registration != null) {
             registration.close();
         }
@@ -125,7 +125,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
         try {
             ExportedService exported = ExportedService.of(bundles.getService(reference), reference::getProperty);
             exports.put(reference, exported);
-            carry(new CarriedObject(reference, exported.group()), exported);
+            replicate(new ExportedObject(reference, exported.group()), exported);
             return exported;
         } catch (RuntimeException e) {
             exports.remove(reference);
@@ -140,16 +140,16 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
         ExportedService exported = ExportedService.of(old.object(), reference::getProperty);
         ExportedService last = exports.put(reference, exported);
         if (last != null && !last.equals(exported)) {
-            leave(new CarriedObject(reference, last.group()));
+            leave(new ExportedObject(reference, last.group()));
         }
-        carry(new CarriedObject(reference, exported.group()), exported);
+        replicate(new ExportedObject(reference, exported.group()), exported);
     }
 
     /** An exported service is gone. Its state stays in the group. */
     @Override
     public void removedService(ServiceReference<Object> reference, ExportedService old) {
         ExportedService exported = exports.remove(reference);
-        leave(new CarriedObject(reference, exported == null ? old.group() : exported.group()));
+        leave(new ExportedObject(reference, exported == null ? old.group() : exported.group()));
         bundles.ungetService(reference);
     }
 }

@@ -21,7 +21,7 @@ public final class ActiveAlgorithm implements ReplicationAlgorithm {
     }
 
     @Override
-    public Replication begin(ReplicationContext site) {
-        return new ActiveReplication(site);
+    public Replication create(ReplicationContext context) {
+        return new ActiveReplication(context);
     }
 }

@@ -15,12 +15,12 @@ import org.consort.spi.replication.ReplicationContext;
 import org.consort.spi.replication.ServiceCall;
 
 /**
- * Active replication: every object executes every call, in the order of the log. A carrier answers the callers at its own member. The longest-serving
- * carrier, the <em>speaker</em>, answers all other callers, through the log.
+ * Active replication: every object executes every call, in the order of the log. A replica answers the callers at its own member. The longest-serving
+ * replica, the <em>speaker</em>, answers all other callers, through the log.
  *
- * <p>Every 64 calls, or 1 MiB of them, there is a {@linkplain ComparisonMarks mark}. There each carrier reports a digest of its results since the
+ * <p>Every 64 calls, or 1 MiB of them, there is a {@linkplain ComparisonMarks mark}. There each replica reports a digest of its results since the
  * last one. The reports show whose results differ, and how far each object is behind. If even the fastest object is too far behind, calls are
- * refused. A carrier that is much further behind than the fastest must fetch the state again.
+ * refused. A replica that is much further behind than the fastest must fetch the state again.
  */
 final class ActiveReplication implements Replication {
 
@@ -31,20 +31,20 @@ final class ActiveReplication implements Replication {
     private static final int RESULT = 2;
     private static final int LOST = 3;
 
-    private final ReplicationContext site;
+    private final ReplicationContext context;
     private final ComparisonMarks marks = new ComparisonMarks();
-    private final CarrierReports reports = new CarrierReports();
+    private final ReplicaReports reports = new ReplicaReports();
 
-    /** Calls from members that do not carry the service, until they are answered. */
+    /** Calls from members that do not replicate the service, until they are answered. */
     private final TreeMap<Long, MemberId> awaited = new TreeMap<>();
 
     private final Map<Long, ByteBuffer> results = new HashMap<>();
     private int resultBytes;
-    private List<MemberId> carriers = List.of();
+    private List<MemberId> replicas = List.of();
     private Digest digest = Digest.PARTIAL;
 
-    ActiveReplication(ReplicationContext site) {
-        this.site = site;
+    ActiveReplication(ReplicationContext context) {
+        this.context = context;
     }
 
     @Override
@@ -52,19 +52,19 @@ final class ActiveReplication implements Replication {
         long waiting = marks.calls() - reports.released().calls();
         long bytes = marks.bytes() - reports.released().bytes() + call.request().remaining();
         if (waiting >= WINDOW_CALLS || waiting > 0 && bytes > WINDOW_BYTES || awaited.size() >= 2 * WINDOW_CALLS) {
-            site.refuse(waiting + " calls wait to be executed: the objects are slower than the callers");
+            context.refuse(waiting + " calls wait to be executed: the objects are slower than the callers");
             return;
         }
         marks.count(call);
-        if (!carriers.contains(call.origin())) {
+        if (!replicas.contains(call.origin())) {
             awaited.put(call.index(), call.origin());
         }
-        site.execute(call);
+        context.execute(call);
     }
 
     @Override
     public void executed(ServiceCall call, ByteBuffer result) {
-        site.answer(call.index(), result);
+        context.answer(call.index(), result);
         if (awaited.containsKey(call.index())) {
             keep(call.index(), result);
             if (isSpeaker()) {
@@ -76,7 +76,7 @@ final class ActiveReplication implements Replication {
             report(call.index(), digest);
             digest = Digest.WHOLE;
         }
-        if (isSpeaker() && site.isIdle()) {
+        if (isSpeaker() && context.isIdle()) {
             tellAll();
         }
     }
@@ -95,11 +95,11 @@ final class ActiveReplication implements Replication {
     }
 
     private boolean isSpeaker() {
-        return !carriers.isEmpty() && carriers.get(0).equals(site.self());
+        return !replicas.isEmpty() && replicas.get(0).equals(context.self());
     }
 
     private void report(long mark, Digest sum) {
-        site.say(ReplicationCodec.message(out -> {
+        context.send(ReplicationCodec.message(out -> {
             out.writeByte(REPORT);
             out.writeLong(mark);
             out.writeBoolean(sum.whole());
@@ -108,7 +108,7 @@ final class ActiveReplication implements Replication {
     }
 
     private void tell(long call, ByteBuffer result) {
-        site.say(ReplicationCodec.message(out -> {
+        context.send(ReplicationCodec.message(out -> {
             out.writeByte(RESULT);
             out.writeLong(call);
             ReplicationCodec.write(out, result);
@@ -124,8 +124,8 @@ final class ActiveReplication implements Replication {
             ByteBuffer result = results.get(call);
             if (result != null) {
                 tell(call, result);
-            } else if (site.isIdle()) {
-                site.say(ReplicationCodec.message(out -> {
+            } else if (context.isIdle()) {
+                context.send(ReplicationCodec.message(out -> {
                     out.writeByte(LOST);
                     out.writeLong(call);
                 }));
@@ -134,7 +134,7 @@ final class ActiveReplication implements Replication {
     }
 
     @Override
-    public void said(MemberId by, ByteBuffer message, long index) {
+    public void received(MemberId by, ByteBuffer message, long index) {
         switch (message.get()) {
             case REPORT -> {
                 long at = message.getLong();
@@ -143,16 +143,16 @@ final class ActiveReplication implements Replication {
             }
             case RESULT -> {
                 long call = message.getLong();
-                ByteBuffer result = ReplicationCodec.slice(message, 2 * ServiceCall.RESULT_BYTES);
+                ByteBuffer result = ReplicationCodec.slice(message, 2 * ServiceCall.MAX_RESULT_BYTES);
                 if (awaited.remove(call) != null) {
-                    site.answer(call, result);
+                    context.answer(call, result);
                 }
                 drop(call);
             }
             case LOST -> {
                 long call = message.getLong();
                 if (awaited.remove(call) != null) {
-                    site.lost(call, "it was executed, but the members that knew the result are gone");
+                    context.lost(call, "it was executed, but the members that knew the result are gone");
                 }
             }
             default -> throw new IllegalArgumentException("not a message of active replication");
@@ -160,23 +160,23 @@ final class ActiveReplication implements Replication {
     }
 
     private void reported(MemberId by, ComparisonMarks.Mark mark, Digest given) {
-        for (MemberId wrong : reports.add(by, mark, given, carriers)) {
-            site.dissent(wrong, "its results up to call " + mark.calls() + " differ from those of the others");
+        for (MemberId wrong : reports.add(by, mark, given, replicas)) {
+            context.mismatch(wrong, "its results up to call " + mark.calls() + " differ from those of the others");
         }
-        for (MemberId slow : reports.behind(2L * WINDOW_CALLS, carriers)) {
-            site.demote(slow, "it is more than " + 2 * WINDOW_CALLS + " calls behind the others");
+        for (MemberId slow : reports.behind(2L * WINDOW_CALLS, replicas)) {
+            context.demote(slow, "it is more than " + 2 * WINDOW_CALLS + " calls behind the others");
         }
     }
 
     @Override
     public void changed(List<MemberId> now, List<MemberId> present, long index) {
-        if (carriers.contains(site.self()) && !now.contains(site.self())) {
-            site.lostAll("this member's object no longer serves; other members may have executed the call");
+        if (replicas.contains(context.self()) && !now.contains(context.self())) {
+            context.lostAll("this member's object no longer serves; other members may have executed the call");
             digest = Digest.PARTIAL;
         }
         boolean spoke = isSpeaker();
-        carriers = List.copyOf(now);
-        reports.carriers(carriers, marks.calls());
+        replicas = List.copyOf(now);
+        reports.replicas(replicas, marks.calls());
         awaited.values().removeIf(origin -> !present.contains(origin));
         List.copyOf(results.keySet()).stream()
                 .filter(call -> !awaited.containsKey(call))
@@ -190,7 +190,7 @@ final class ActiveReplication implements Replication {
     public void save(DataOutput out) throws IOException {
         marks.save(out);
         reports.save(out);
-        ReplicationCodec.write(out, carriers);
+        ReplicationCodec.write(out, replicas);
         ReplicationCodec.write(out, new ArrayList<>(awaited.values()));
         for (long call : awaited.keySet()) {
             out.writeLong(call);
@@ -201,7 +201,7 @@ final class ActiveReplication implements Replication {
     public void restore(DataInput in) throws IOException {
         marks.restore(in);
         reports.restore(in);
-        carriers = ReplicationCodec.members(in);
+        replicas = ReplicationCodec.members(in);
         List<MemberId> origins = new ArrayList<>();
         for (int left = ReplicationCodec.count(in, 2 * WINDOW_CALLS); left > 0; left--) {
             origins.add(ReplicationCodec.member(in));

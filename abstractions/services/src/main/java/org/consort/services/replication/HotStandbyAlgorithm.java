@@ -6,7 +6,7 @@ import org.consort.spi.replication.ReplicationContext;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * Hot standby: the longest-serving carrier executes the calls. It writes the results and the change of the state to the log before a caller gets an
+ * Hot standby: the longest-serving replica executes the calls. It writes the results and the change of the state to the log before a caller gets an
  * answer.
  */
 @Component(
@@ -26,7 +26,7 @@ public final class HotStandbyAlgorithm implements ReplicationAlgorithm {
     }
 
     @Override
-    public Replication begin(ReplicationContext site) {
-        return new HotStandbyReplication(site);
+    public Replication create(ReplicationContext context) {
+        return new HotStandbyReplication(context);
     }
 }

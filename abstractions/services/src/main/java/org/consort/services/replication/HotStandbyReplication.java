@@ -20,7 +20,7 @@ import org.consort.spi.replication.StateChange;
  * Hot standby: the primary executes the calls in the log that have no outcome yet. It writes their outcomes, with the changes of the state, to the
  * log before any caller gets an answer.
  *
- * <p>The primary is the longest-serving carrier. A new <em>term</em> begins whenever it changes, and the outcomes of a term are numbered. All members
+ * <p>The primary is the longest-serving replica. A new <em>term</em> begins whenever it changes, and the outcomes of a term are numbered. All members
  * ignore an outcome that is ordered after its term has ended. The next primary executes those calls again, on the state without them.
  */
 final class HotStandbyReplication implements Replication {
@@ -30,7 +30,7 @@ final class HotStandbyReplication implements Replication {
     private static final int BATCH_CALLS = 256;
     private static final int BATCH_BYTES = 1 << 20;
 
-    private final ReplicationContext site;
+    private final ReplicationContext context;
     private final TreeMap<Long, ServiceCall> open = new TreeMap<>();
     private Optional<MemberId> primary = Optional.empty();
     private long term;
@@ -38,15 +38,15 @@ final class HotStandbyReplication implements Replication {
     private long openBytes;
     private boolean trying;
 
-    HotStandbyReplication(ReplicationContext site) {
-        this.site = site;
+    HotStandbyReplication(ReplicationContext context) {
+        this.context = context;
     }
 
     @Override
     public void ordered(ServiceCall call) {
         int bytes = call.request().remaining();
         if (open.size() >= OPEN_CALLS || openBytes + bytes > OPEN_BYTES) {
-            site.refuse(open.size() + " calls wait for the primary, " + primary.orElseThrow());
+            context.refuse(open.size() + " calls wait for the primary, " + primary.orElseThrow());
             return;
         }
         open.put(call.index(), call);
@@ -69,16 +69,16 @@ final class HotStandbyReplication implements Replication {
             batch.add(call);
         }
         trying = true;
-        site.attempt(batch);
+        context.attempt(batch);
     }
 
     private boolean isPrimary() {
-        return primary.filter(site.self()::equals).isPresent();
+        return primary.filter(context.self()::equals).isPresent();
     }
 
     @Override
     public void attempted(SpeculativeResult attempt) {
-        site.say(ReplicationCodec.message(out -> {
+        context.send(ReplicationCodec.message(out -> {
             out.writeLong(term);
             out.writeLong(number + 1);
             out.writeBoolean(attempt.change().whole());
@@ -91,41 +91,42 @@ final class HotStandbyReplication implements Replication {
     }
 
     @Override
-    public void said(MemberId by, ByteBuffer message, long index) {
+    public void received(MemberId by, ByteBuffer message, long index) {
         if (primary.filter(by::equals).isEmpty() || message.getLong() != term || message.getLong() != number + 1) {
             return;
         }
-        StateChange change = new StateChange(message.get() == 1, ReplicationCodec.slice(message, StateChange.BYTES));
+        StateChange change =
+                new StateChange(message.get() == 1, ReplicationCodec.slice(message, StateChange.MAX_BYTES));
         List<Long> calls = new ArrayList<>();
         List<ByteBuffer> results = new ArrayList<>();
         try {
             while (message.hasRemaining()) {
                 calls.add(message.getLong());
-                results.add(ReplicationCodec.slice(message, 2 * ServiceCall.RESULT_BYTES));
+                results.add(ReplicationCodec.slice(message, 2 * ServiceCall.MAX_RESULT_BYTES));
             }
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("an outcome ends too soon", e);
         }
         number++;
         trying = trying && !isPrimary();
-        site.apply(change, index, isPrimary());
+        context.apply(change, index, isPrimary());
         for (int i = 0; i < calls.size(); i++) {
             ServiceCall call = open.remove(calls.get(i));
             if (call != null) {
                 openBytes -= call.request().remaining();
-                site.answer(call.index(), results.get(i));
+                context.answer(call.index(), results.get(i));
             }
         }
         attempt();
     }
 
     @Override
-    public void changed(List<MemberId> carriers, List<MemberId> present, long index) {
-        Optional<MemberId> next = carriers.stream().findFirst();
+    public void changed(List<MemberId> replicas, List<MemberId> present, long index) {
+        Optional<MemberId> next = replicas.stream().findFirst();
         if (!next.equals(primary)) {
             if (trying) {
                 trying = false;
-                site.forget();
+                context.discardAttempt();
             }
             primary = next;
             term = index;
@@ -155,7 +156,7 @@ final class HotStandbyReplication implements Replication {
         for (int left = ReplicationCodec.count(in, OPEN_CALLS); left > 0; left--) {
             long index = in.readLong();
             ServiceCall call = new ServiceCall(
-                    index, ReplicationCodec.member(in), ReplicationCodec.bytes(in, ServiceCall.REQUEST_BYTES));
+                    index, ReplicationCodec.member(in), ReplicationCodec.bytes(in, ServiceCall.MAX_REQUEST_BYTES));
             open.put(index, call);
             openBytes += call.request().remaining();
         }

@@ -55,7 +55,7 @@ interface Bookings {
         }
     }
 
-    static Registration carry(Services services) {
+    static Registration replicate(Services services) {
         return services.replicate(Bookings.class, "bookings", new Desk()).hotStandby();
     }
 }

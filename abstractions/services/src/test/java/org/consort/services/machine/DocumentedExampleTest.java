@@ -18,9 +18,9 @@ class DocumentedExampleTest {
     @Test
     void the_example_does_what_it_says() throws Exception {
         Cluster cluster = new Cluster(3);
-        Bookings.carry(cluster.at(0));
+        Bookings.replicate(cluster.at(0));
         cluster.settle();
-        Bookings.carry(cluster.at(1));
+        Bookings.replicate(cluster.at(1));
         cluster.settle();
         Bookings caller = cluster.at(2).proxy(Bookings.class, "bookings");
 

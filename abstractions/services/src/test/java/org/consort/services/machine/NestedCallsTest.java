@@ -22,7 +22,7 @@ class NestedCallsTest {
 
     private final Cluster cluster = new Cluster(2);
 
-    private static Step carry(Cluster in, int node, String name, Step object) {
+    private static Step replicate(Cluster in, int node, String name, Step object) {
         in.at(node).replicate(Step.class, name, object).stateless().hotStandby();
         in.settle();
         return in.at(node).proxy(Step.class, name);
@@ -36,8 +36,8 @@ class NestedCallsTest {
     void a_cycle_over_two_members_is_refused() {
         Step b = cluster.at(0).proxy(Step.class, "b");
         Step a = cluster.at(1).proxy(Step.class, "a");
-        carry(cluster, 0, "a", nested -> nested ? settled(cluster, b.run(true)) : DONE);
-        carry(cluster, 1, "b", nested -> settled(cluster, a.run(false)));
+        replicate(cluster, 0, "a", nested -> nested ? settled(cluster, b.run(true)) : DONE);
+        replicate(cluster, 1, "b", nested -> settled(cluster, a.run(false)));
 
         String answer = cluster.settled(a.run(true));
 
@@ -48,8 +48,8 @@ class NestedCallsTest {
     @Test
     void a_service_of_the_same_name_in_another_group_can_be_called() {
         Cluster other = new Cluster(1);
-        Step far = carry(other, 0, "a", nested -> DONE);
-        Step near = carry(cluster, 0, "a", nested -> settled(other, far.run(false)));
+        Step far = replicate(other, 0, "a", nested -> DONE);
+        Step near = replicate(cluster, 0, "a", nested -> settled(other, far.run(false)));
 
         assertEquals("done", cluster.settled(near.run(true)));
     }
@@ -57,7 +57,7 @@ class NestedCallsTest {
     @Test
     void a_call_of_the_own_service_from_another_thread_is_reported_and_times_out() {
         Step a = cluster.at(0).proxy(Step.class, "a");
-        carry(cluster, 0, "a", nested -> {
+        replicate(cluster, 0, "a", nested -> {
             if (nested) {
                 var inner = CompletableFuture.supplyAsync(() -> a.run(false))
                         .orTimeout(60, TimeUnit.SECONDS)
@@ -79,6 +79,6 @@ class NestedCallsTest {
     }
 
     private String why() {
-        return Objects.requireNonNull(cluster.at(0).list().get("a")).why();
+        return Objects.requireNonNull(cluster.at(0).list().get("a")).detail();
     }
 }

@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Objects that are registered late, withdrawn and registered again; members that join; updates of the bundle. */
 class ObjectLifecycleTest {
 
-    private static Registration carry(Cluster cluster, int at, NotesService object, String algorithm) {
+    private static Registration replicate(Cluster cluster, int at, NotesService object, String algorithm) {
         Registration registration =
-                cluster.at(at).replicate(NotesService.class, "ledger", object).by(algorithm);
+                cluster.at(at).replicate(NotesService.class, "ledger", object).using(algorithm);
         cluster.settle();
         return registration;
     }
@@ -48,8 +48,8 @@ class ObjectLifecycleTest {
     }
 
     private static List<Role> roles(Cluster cluster) {
-        return cluster.at(0).list().get("ledger").carriers().stream()
-                .map(ServiceInfo.Carrier::role)
+        return cluster.at(0).list().get("ledger").replicas().stream()
+                .map(ServiceInfo.Replica::role)
                 .toList();
     }
 
@@ -60,11 +60,11 @@ class ObjectLifecycleTest {
         NotesService proxy = cluster.at(0).proxy(NotesService.class, "ledger");
         cluster.at(1)
                 .replicate(NotesService.class, "other", new PlainNotesService())
-                .by(algorithm);
+                .using(algorithm);
         for (int round = 0; round < 2; round++) {
             PlainNotesService notes = new PlainNotesService();
             Registration registration =
-                    cluster.at(0).replicate(NotesService.class, "ledger", notes).by(algorithm);
+                    cluster.at(0).replicate(NotesService.class, "ledger", notes).using(algorithm);
             CompletableFuture<Integer> first = proxy.addLater("a");
             // Other entries are ordered before the object has saved its initial state.
             while (cluster.orderNext()) {
@@ -108,17 +108,17 @@ class ObjectLifecycleTest {
     void an_object_that_comes_late_fetches_the_state_through_the_log(String algorithm) {
         Cluster cluster = new Cluster(3);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
-        carry(cluster, 0, first, algorithm);
+        replicate(cluster, 0, first, algorithm);
         add(cluster, 2, 100);
         PlainNotesService.Growing late = new PlainNotesService.Growing();
         late.texts.add("its own, that nobody knows of");
-        cluster.at(1).replicate(NotesService.class, "ledger", late).by(algorithm);
+        cluster.at(1).replicate(NotesService.class, "ledger", late).using(algorithm);
         CompletableFuture<Integer> meanwhile =
                 cluster.at(2).proxy(NotesService.class, "ledger").addLater("meanwhile");
         cluster.settle();
         assertEquals(101, meanwhile.join());
         assertEquals(first.texts, late.texts);
-        assertEquals(List.of(Role.LIVE, Role.LIVE), roles(cluster));
+        assertEquals(List.of(Role.READY, Role.READY), roles(cluster));
         assertTrue(cluster.at(1).ready("ledger").isDone());
     }
 
@@ -126,7 +126,7 @@ class ObjectLifecycleTest {
     void a_large_state_is_fetched_in_parts_while_calls_go_on() {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
-        carry(cluster, 0, first, "active");
+        replicate(cluster, 0, first, "active");
         for (int i = 0; i < 100; i++) {
             add(cluster, 0, "x".repeat(10_000) + i);
         }
@@ -159,8 +159,8 @@ class ObjectLifecycleTest {
                 .values()
                 .forEach(service -> assertEquals(
                         2,
-                        service.carriers().stream()
-                                .filter(carrier -> carrier.role() == Role.LIVE)
+                        service.replicas().stream()
+                                .filter(replica -> replica.role() == Role.READY)
                                 .count()));
     }
 
@@ -207,8 +207,8 @@ class ObjectLifecycleTest {
     @Test
     void a_service_without_objects_can_be_removed_with_its_state() {
         Cluster cluster = new Cluster(2);
-        Registration first = carry(cluster, 0, new PlainNotesService.Growing(), "active");
-        Registration second = carry(cluster, 1, new PlainNotesService.Growing(), "active");
+        Registration first = replicate(cluster, 0, new PlainNotesService.Growing(), "active");
+        Registration second = replicate(cluster, 1, new PlainNotesService.Growing(), "active");
         add(cluster, 0, "before");
         CompletableFuture<Void> early = cluster.at(0).remove("ledger");
         cluster.settle();
@@ -223,7 +223,7 @@ class ObjectLifecycleTest {
         assertEquals(Map.of(), cluster.at(0).list());
 
         PlainNotesService.Growing anew = new PlainNotesService.Growing();
-        carry(cluster, 1, anew, "active");
+        replicate(cluster, 1, anew, "active");
         add(cluster, 0, "after");
         assertEquals(List.of("after"), anew.texts);
     }
@@ -231,7 +231,7 @@ class ObjectLifecycleTest {
     @Test
     void a_listener_hears_of_services_when_they_can_be_called() {
         Cluster cluster = new Cluster(1);
-        carry(cluster, 0, new PlainNotesService(), "active");
+        replicate(cluster, 0, new PlainNotesService(), "active");
         List<Set<String>> heard = new ArrayList<>();
         Cluster.Node joiner = cluster.prepare();
         joiner.services().watch(list -> heard.add(list.keySet()));
@@ -247,12 +247,12 @@ class ObjectLifecycleTest {
     @ValueSource(strings = {"active", "hot-standby"})
     void who_gives_the_state_may_go_meanwhile(String algorithm) {
         Cluster cluster = new Cluster(3);
-        carry(cluster, 0, new PlainNotesService.Growing(), algorithm);
+        replicate(cluster, 0, new PlainNotesService.Growing(), algorithm);
         PlainNotesService.Growing second = new PlainNotesService.Growing();
-        carry(cluster, 1, second, algorithm);
+        replicate(cluster, 1, second, algorithm);
         add(cluster, 2, 50);
         PlainNotesService.Growing late = new PlainNotesService.Growing();
-        cluster.at(2).replicate(NotesService.class, "ledger", late).by(algorithm);
+        cluster.at(2).replicate(NotesService.class, "ledger", late).using(algorithm);
         cluster.nodes.get(2).settle();
         cluster.orderNext();
         cluster.crash(0);
@@ -269,15 +269,15 @@ class ObjectLifecycleTest {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         PlainNotesService.Growing second = new PlainNotesService.Growing();
-        Registration registration = carry(cluster, 0, first, algorithm);
-        carry(cluster, 1, second, algorithm);
+        Registration registration = replicate(cluster, 0, first, algorithm);
+        replicate(cluster, 1, second, algorithm);
         add(cluster, 0, "before");
         registration.close();
         cluster.settle();
-        assertEquals(List.of(Role.LIVE, Role.DORMANT), roles(cluster));
+        assertEquals(List.of(Role.READY, Role.DORMANT), roles(cluster));
         assertEquals(2, add(cluster, 0, "meanwhile"));
         PlainNotesService.Growing again = new PlainNotesService.Growing();
-        carry(cluster, 0, again, algorithm);
+        replicate(cluster, 0, again, algorithm);
         add(cluster, 1, "after");
         assertEquals(List.of("before", "meanwhile", "after"), again.texts);
         assertEquals(List.of("before"), first.texts);
@@ -298,7 +298,7 @@ class ObjectLifecycleTest {
         node.callbacks().clear();
         registration.close();
         PlainNotesService second = new PlainNotesService();
-        carry(cluster, 0, second, "active");
+        replicate(cluster, 0, second, "active");
         assertEquals(1, add(cluster, 0, "a"));
         assertEquals(List.of("a"), second.texts);
         assertEquals(List.of(), first.texts);
@@ -328,7 +328,7 @@ class ObjectLifecycleTest {
         cluster.join();
         for (int i = 0; i < 3; i++) {
             Map<String, Object> seen =
-                    cluster.at(i).list().get("ledger").carriers().get(0).properties();
+                    cluster.at(i).list().get("ledger").replicas().get(0).properties();
             assertEquals(properties.keySet(), seen.keySet());
             properties.forEach((name, value) -> assertTrue(Objects.deepEquals(value, seen.get(name)), name));
         }
@@ -339,38 +339,38 @@ class ObjectLifecycleTest {
     void an_object_gets_other_properties_while_it_serves(String algorithm) {
         Cluster cluster = new Cluster(2);
         PlainNotesService notes = new PlainNotesService();
-        Registration first = carry(cluster, 0, notes, algorithm);
-        carry(cluster, 1, new PlainNotesService(), algorithm);
-        List<ServiceInfo.Carrier> before = cluster.at(1).list().get("ledger").carriers();
+        Registration first = replicate(cluster, 0, notes, algorithm);
+        replicate(cluster, 1, new PlainNotesService(), algorithm);
+        List<ServiceInfo.Replica> before = cluster.at(1).list().get("ledger").replicas();
         int loads = notes.loads;
         CompletableFuture<Integer> meanwhile =
                 cluster.at(1).proxy(NotesService.class, "ledger").addLater("a");
         Registration second = cluster.at(0)
                 .replicate(NotesService.class, "ledger", notes)
                 .properties(Map.of("region", "eu"))
-                .by(algorithm);
+                .using(algorithm);
         first.close();
         assertEquals(1, cluster.settled(meanwhile));
-        List<ServiceInfo.Carrier> after = cluster.at(1).list().get("ledger").carriers();
+        List<ServiceInfo.Replica> after = cluster.at(1).list().get("ledger").replicas();
         assertEquals(before.get(0).member(), after.get(0).member(), "it is still the longest-serving one");
         assertEquals(Map.of("region", "eu"), after.get(0).properties());
         assertEquals(loads, notes.loads);
         second.close();
         cluster.settle();
-        assertEquals(List.of(Role.LIVE, Role.DORMANT), roles(cluster));
+        assertEquals(List.of(Role.READY, Role.DORMANT), roles(cluster));
     }
 
     @Test
     void the_state_outlives_all_objects() {
         Cluster cluster = new Cluster(2);
-        Registration one = carry(cluster, 0, new PlainNotesService(), "active");
-        Registration two = carry(cluster, 1, new PlainNotesService(), "active");
+        Registration one = replicate(cluster, 0, new PlainNotesService(), "active");
+        Registration two = replicate(cluster, 1, new PlainNotesService(), "active");
         add(cluster, 0, "kept");
         one.close();
         two.close();
         cluster.settle();
         PlainNotesService next = new PlainNotesService();
-        carry(cluster, 1, next, "active");
+        replicate(cluster, 1, next, "active");
         assertEquals(2, add(cluster, 0, "more"));
         assertEquals(List.of("kept", "more"), next.texts);
     }
@@ -380,7 +380,7 @@ class ObjectLifecycleTest {
     void a_joiner_has_the_state_with_the_calls_that_were_not_executed_yet(String algorithm) {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
-        carry(cluster, 0, first, algorithm);
+        replicate(cluster, 0, first, algorithm);
         add(cluster, 0, 20);
         for (int i = 0; i < 10; i++) {
             var unused = cluster.at(1).proxy(NotesService.class, "ledger").addLater("queued" + i);
@@ -390,7 +390,7 @@ class ObjectLifecycleTest {
         }
         cluster.join();
         PlainNotesService.Growing joiner = new PlainNotesService.Growing();
-        carry(cluster, 2, joiner, algorithm);
+        replicate(cluster, 2, joiner, algorithm);
         cluster.settle();
         assertEquals(30, first.texts.size());
         assertEquals(first.texts, joiner.texts);
@@ -403,31 +403,31 @@ class ObjectLifecycleTest {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         PlainNotesService.Growing second = new PlainNotesService.Growing();
-        carry(cluster, 0, first, algorithm);
-        carry(cluster, 1, second, algorithm);
+        replicate(cluster, 0, first, algorithm);
+        replicate(cluster, 1, second, algorithm);
         add(cluster, 1, 10);
         cluster.replace(
                 0,
                 services ->
-                        services.replicate(NotesService.class, "ledger", first).by(algorithm));
+                        services.replicate(NotesService.class, "ledger", first).using(algorithm));
         cluster.settle();
         cluster.tick(2);
         assertEquals(11, add(cluster, 0, "after"));
         assertEquals(12, add(cluster, 1, "after"));
         assertEquals(12, first.texts.size());
         assertEquals(first.texts, second.texts);
-        assertEquals(List.of(Role.LIVE, Role.LIVE), roles(cluster));
+        assertEquals(List.of(Role.READY, Role.READY), roles(cluster));
     }
 
     @Test
     void if_all_that_had_the_state_are_gone_the_next_one_begins_anew_after_a_while() {
         Cluster cluster = new Cluster(2);
-        carry(cluster, 0, new PlainNotesService(), "active");
+        replicate(cluster, 0, new PlainNotesService(), "active");
         add(cluster, 1, "lost");
         long generation = cluster.at(0).list().get("ledger").generation();
         cluster.crash(0);
-        carry(cluster, 0, new PlainNotesService(), "active");
-        assertEquals(List.of(), cluster.at(0).list().get("ledger").carriers());
+        replicate(cluster, 0, new PlainNotesService(), "active");
+        assertEquals(List.of(), cluster.at(0).list().get("ledger").replicas());
         cluster.tick(10);
         assertEquals(1, add(cluster, 0, "first"));
         assertNotEquals(generation, cluster.at(0).list().get("ledger").generation());
@@ -438,8 +438,8 @@ class ObjectLifecycleTest {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing fast = new PlainNotesService.Growing();
         PlainNotesService.Growing slow = new PlainNotesService.Growing();
-        carry(cluster, 0, fast, "active");
-        carry(cluster, 1, slow, "active");
+        replicate(cluster, 0, fast, "active");
+        replicate(cluster, 1, slow, "active");
         for (int i = 0; i < 9_000; i++) {
             var unused = cluster.at(0).proxy(NotesService.class, "ledger").addLater("t" + i);
             cluster.nodes.get(0).settle();
@@ -455,15 +455,15 @@ class ObjectLifecycleTest {
         assertEquals(9_001, fast.texts.size());
         assertEquals(fast.texts, slow.texts);
         assertTrue(slow.executed < 9_001, slow.executed + " executed there");
-        assertEquals(List.of(Role.LIVE, Role.LIVE), roles(cluster));
+        assertEquals(List.of(Role.READY, Role.READY), roles(cluster));
     }
 
     @Test
     void an_object_that_can_not_take_the_state_says_so_and_does_no_harm() {
         Cluster cluster = new Cluster(2);
-        carry(cluster, 0, new PlainNotesService(), "active");
+        replicate(cluster, 0, new PlainNotesService(), "active");
         add(cluster, 0, "a");
-        carry(
+        replicate(
                 cluster,
                 1,
                 new PlainNotesService() {
@@ -474,16 +474,16 @@ class ObjectLifecycleTest {
                 },
                 "active");
         cluster.tick(3);
-        assertTrue(cluster.at(1).list().get("ledger").why().contains("no space"));
+        assertTrue(cluster.at(1).list().get("ledger").detail().contains("no space"));
         assertEquals(2, add(cluster, 1, "b"));
-        assertEquals(List.of(Role.LIVE, Role.DORMANT), roles(cluster));
+        assertEquals(List.of(Role.READY, Role.DORMANT), roles(cluster));
     }
 
     @Test
     void an_object_that_is_registered_otherwise_is_refused() {
         Cluster cluster = new Cluster(2);
-        carry(cluster, 0, new PlainNotesService(), "active");
-        carry(cluster, 1, new PlainNotesService(), "hot-standby");
+        replicate(cluster, 0, new PlainNotesService(), "active");
+        replicate(cluster, 1, new PlainNotesService(), "hot-standby");
         CompletableFuture<ServiceInfo> live = cluster.at(1).ready("ledger");
         assertTrue(assertThrows(CompletionException.class, live::join)
                 .getMessage()
@@ -513,15 +513,15 @@ class ObjectLifecycleTest {
                 IllegalArgumentException.class,
                 () -> cluster.at(0)
                         .replicate(NotesService.class, "ledger", new PlainNotesService())
-                        .by("none"));
+                        .using("none"));
         assertThrows(
                 IllegalArgumentException.class,
                 () -> cluster.at(0)
                         .replicate(Unfit.class, "unfit", value -> {})
                         .stateless()
                         .active());
-        carry(cluster, 0, new PlainNotesService(), "active");
-        assertThrows(IllegalStateException.class, () -> carry(cluster, 0, new PlainNotesService(), "active"));
+        replicate(cluster, 0, new PlainNotesService(), "active");
+        assertThrows(IllegalStateException.class, () -> replicate(cluster, 0, new PlainNotesService(), "active"));
     }
 
     /** Its argument can't be encoded. */
@@ -542,7 +542,7 @@ class ObjectLifecycleTest {
                         return CompletableFuture.completedFuture("hello " + name);
                     })
                     .stateless()
-                    .by(algorithm);
+                    .using(algorithm);
             cluster.settle();
         }
         assertEquals(

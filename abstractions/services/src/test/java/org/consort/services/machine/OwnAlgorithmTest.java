@@ -21,7 +21,7 @@ class OwnAlgorithmTest {
             objects.add(new PlainNotesService());
             cluster.at(i)
                     .replicate(NotesService.class, "ledger", objects.get(i))
-                    .by(new PassiveWithCheckpoints());
+                    .using(new PassiveWithCheckpoints());
             cluster.settle();
         }
         for (int i = 0; i < 10; i++) {

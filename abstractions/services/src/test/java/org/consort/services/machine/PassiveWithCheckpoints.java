@@ -19,8 +19,8 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * Passive replication with checkpoints: an example of an algorithm that others could write. The first carrier executes the calls, and sends its state
- * only after several batches. A carrier that takes over executes the calls since the last checkpoint again.
+ * Passive replication with checkpoints: an example of an algorithm that others could write. The first replica executes the calls, and sends its state
+ * only after several batches. A replica that takes over executes the calls since the last checkpoint again.
  */
 final class PassiveWithCheckpoints implements ReplicationAlgorithm {
 
@@ -32,22 +32,22 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
     }
 
     @Override
-    public Replication begin(ReplicationContext site) {
-        return new Passive(site);
+    public Replication create(ReplicationContext context) {
+        return new Passive(context);
     }
 
     private static final class Passive implements Replication {
-        private final ReplicationContext site;
+        private final ReplicationContext context;
         private final TreeMap<Long, ServiceCall> open = new TreeMap<>();
         private final TreeMap<Long, ServiceCall> since = new TreeMap<>();
-        private List<MemberId> carriers = List.of();
+        private List<MemberId> replicas = List.of();
         private long term;
         private long number;
         private boolean trying;
         private boolean fresh = true;
 
-        Passive(ReplicationContext site) {
-            this.site = site;
+        Passive(ReplicationContext context) {
+            this.context = context;
         }
 
         @Override
@@ -57,7 +57,7 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
         }
 
         private boolean isFirst() {
-            return !carriers.isEmpty() && carriers.get(0).equals(site.self());
+            return !replicas.isEmpty() && replicas.get(0).equals(context.self());
         }
 
         private void attempt() {
@@ -68,7 +68,7 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
                 }
                 trying = true;
                 fresh = false;
-                site.attempt(List.copyOf(batch.values()));
+                context.attempt(List.copyOf(batch.values()));
             }
         }
 
@@ -93,12 +93,12 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
             } catch (IOException e) {
                 throw new AssertionError(e);
             }
-            site.say(ByteBuffer.wrap(bytes.toByteArray()));
+            context.send(ByteBuffer.wrap(bytes.toByteArray()));
         }
 
         @Override
-        public void said(MemberId by, ByteBuffer message, long index) {
-            if (message.getLong() != term || !carriers.get(0).equals(by)) {
+        public void received(MemberId by, ByteBuffer message, long index) {
+            if (message.getLong() != term || !replicas.get(0).equals(by)) {
                 return;
             }
             boolean full = message.get() == 1;
@@ -110,13 +110,13 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
                 ByteBuffer result = slice(message);
                 if (call != null) {
                     since.put(call.index(), call);
-                    site.answer(call.index(), result);
+                    context.answer(call.index(), result);
                 }
             }
             if (full) {
                 since.clear();
             }
-            site.apply(full ? new StateChange(true, state) : StateChange.NONE, index, isFirst());
+            context.apply(full ? new StateChange(true, state) : StateChange.NONE, index, isFirst());
             attempt();
         }
 
@@ -129,13 +129,13 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
 
         @Override
         public void changed(List<MemberId> now, List<MemberId> present, long index) {
-            if (!now.stream().findFirst().equals(carriers.stream().findFirst())) {
+            if (!now.stream().findFirst().equals(replicas.stream().findFirst())) {
                 term = index;
                 trying = false;
                 fresh = true;
-                site.forget();
+                context.discardAttempt();
             }
-            carriers = now;
+            replicas = now;
             attempt();
         }
 
@@ -167,7 +167,7 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
                     calls.put(index, new ServiceCall(index, new MemberId("somebody", 0), ByteBuffer.wrap(request)));
                 }
             }
-            carriers = new ArrayList<>();
+            replicas = new ArrayList<>();
         }
     }
 }

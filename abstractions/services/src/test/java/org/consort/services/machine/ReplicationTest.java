@@ -23,19 +23,19 @@ class ReplicationTest {
 
     private final List<PlainNotesService> objects = new ArrayList<>();
 
-    private Cluster cluster(String algorithm, int members, int carriers) {
+    private Cluster cluster(String algorithm, int members, int replicas) {
         Cluster cluster = new Cluster(members);
-        for (int i = 0; i < carriers; i++) {
-            carry(cluster, i, algorithm);
+        for (int i = 0; i < replicas; i++) {
+            replicate(cluster, i, algorithm);
         }
         return cluster;
     }
 
-    private void carry(Cluster cluster, int at, String algorithm) {
+    private void replicate(Cluster cluster, int at, String algorithm) {
         PlainNotesService object =
                 objects.size() % 2 == 0 ? new PlainNotesService.Growing() : new PlainNotesService.Growing();
         objects.add(object);
-        cluster.at(at).replicate(NotesService.class, "ledger", object).by(algorithm);
+        cluster.at(at).replicate(NotesService.class, "ledger", object).using(algorithm);
         cluster.settle();
     }
 
@@ -57,7 +57,7 @@ class ReplicationTest {
 
             cluster.restart();
             cluster.settle();
-            carry(cluster, returns, algorithm);
+            replicate(cluster, returns, algorithm);
             cluster.tick(20);
 
             assertEquals(3, cluster.settled(add(cluster, 2, "three")));
@@ -145,7 +145,7 @@ class ReplicationTest {
         var registration =
                 cluster.at(0).replicate(NotesService.class, "ledger", first).hotStandby();
         cluster.settle();
-        carry(cluster, 1, "hot-standby");
+        replicate(cluster, 1, "hot-standby");
         cluster.settled(add(cluster, 1, "a"));
         CompletableFuture<Integer> open = add(cluster, 1, "b");
         cluster.orderNext();
@@ -297,7 +297,7 @@ class ReplicationTest {
         for (int i = 0; i < 128; i++) {
             cluster.settled(add(cluster, 0, "t" + i));
         }
-        assertEquals(1, cluster.at(0).list().get("ledger").dissents());
+        assertEquals(1, cluster.at(0).list().get("ledger").mismatches());
         cluster.nodes.forEach(
                 node -> assertEquals(List.of(cluster.nodes.get(1).member.id()), node.ejected()));
     }
@@ -318,11 +318,11 @@ class ReplicationTest {
             assertTrue(state.operations().size() < 6_000, state.operations().size() + " items");
         });
         cluster.join();
-        carry(cluster, 2, algorithm);
+        replicate(cluster, 2, algorithm);
         assertEquals(objects.get(0).texts, objects.get(2).texts);
         assertEquals(
-                List.of(Role.LIVE, Role.LIVE, Role.LIVE),
-                cluster.at(2).list().get("ledger").carriers().stream()
+                List.of(Role.READY, Role.READY, Role.READY),
+                cluster.at(2).list().get("ledger").replicas().stream()
                         .map(c -> c.role())
                         .toList());
     }

@@ -41,7 +41,7 @@ class ServicesContractTest extends AbstractionContract {
         long generation = random.between(2, 12);
         return switch (random.below(10)) {
             case 0, 1, 2 ->
-                EntryCodec.carry(new CarryRequest(
+                EntryCodec.replicate(new ReplicaRequest(
                         descriptor,
                         random.chance(0.8),
                         random.chance(0.3),

@@ -118,11 +118,8 @@ final class CommandCatalogue {
             new Command("agree list", "GET " + GROUP + "/agreements", "agreements: " + AGREED),
             new Command("agree view AGREEMENT", "GET " + AGREEMENT, AGREED),
             new Command(
-                    "agree open AGREEMENT KIND [--epsilon NUMBER] [--contraction NAME]",
-                    "PUT " + AGREEMENT,
-                    PLACE,
-                    """
-                    {"kind": "KIND", "epsilon": "#--epsilon", "contraction": "--contraction"}"""),
+                    "agree open AGREEMENT KIND [--epsilon NUMBER] [--function NAME]", "PUT " + AGREEMENT, PLACE, """
+                    {"kind": "KIND", "epsilon": "#--epsilon", "function": "--function"}"""),
             new Command(
                     "agree propose AGREEMENT VALUE",
                     "POST " + AGREEMENT + "/propose",

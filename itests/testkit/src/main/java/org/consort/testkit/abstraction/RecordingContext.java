@@ -130,7 +130,7 @@ public class RecordingContext implements StateMachineContext {
     }
 
     @Override
-    public void answer(long ballot, ByteBuffer answer) {}
+    public void answer(long voteId, ByteBuffer answer) {}
 
     @Override
     public void work(Runnable task) {

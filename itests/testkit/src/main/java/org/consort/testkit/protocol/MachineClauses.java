@@ -257,7 +257,7 @@ abstract class MachineClauses extends ProtocolSuite {
         if (collects.containsValue(true)) {
             Map<Integer, Byte> answers = new HashMap<>();
             for (Tally tally : sim.tallies()) {
-                assertEquals(9, tally.ballot());
+                assertEquals(9, tally.voteId());
                 tally.answers().forEach((ordinal, answer) -> answers.put(ordinal, answer.get(answer.position())));
             }
             assertEquals(Map.of(0, (byte) 'a', 1, (byte) 'b', 2, (byte) 'c', 3, (byte) 'd'), answers);

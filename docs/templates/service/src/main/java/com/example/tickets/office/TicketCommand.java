@@ -15,7 +15,7 @@ public final class TicketCommand {
 
     private final Tickets tickets;
 
-    /** Called by the container when a member of the group carries the service. */
+    /** Called by the container when a member of the group replicates the service. */
     @Activate
     public TicketCommand(@Reference(target = "(&(service.imported=true)(consort.group=main))") Tickets tickets) {
         this.tickets = tickets;

@@ -12,7 +12,7 @@ import org.consort.service.Replicated;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * The service object. Its properties tell the group to carry it: the oldest member that has one answers, and another one
+ * The service object. Its properties tell the group to replicate it: the oldest member that has one answers, and another one
  * takes over with the same state.
  */
 @Component(

@@ -4,7 +4,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * A member's request to carry a service.
+ * A member's request to replicate a service.
  *
  * @param descriptor the service as the member knows it
  * @param object whether it has an object; otherwise it only keeps the state
@@ -13,7 +13,7 @@ import java.io.IOException;
  * @param properties those of its object
  * @param initial the initial state, if it founds the service. It is in the log, so that a member that restarts with its log has it again
  */
-record CarryRequest(
+record ReplicaRequest(
         ServiceDescriptor descriptor,
         boolean object,
         boolean holds,
@@ -35,12 +35,12 @@ record CarryRequest(
         out.write(initial);
     }
 
-    static CarryRequest read(RequestReader in) {
+    static ReplicaRequest read(RequestReader in) {
         ServiceDescriptor descriptor = ServiceDescriptor.read(in);
         int flags = in.u8();
         long generation = in.i64();
         ServiceProperties properties = ServiceProperties.read(in.bytes(in.i32(0, ServiceProperties.MOST_BYTES)));
-        return new CarryRequest(
+        return new ReplicaRequest(
                 descriptor,
                 (flags & OBJECT) != 0,
                 (flags & HOLDS) != 0,

@@ -12,7 +12,7 @@ import org.consort.spi.model.StateMachineContext;
  * Keeps the log up to date about what this member has of one service: an object, only the state, or neither. It submits one entry at a time, and
  * repeats it after a while if it was not ordered. Group's thread.
  */
-final class CarrierRegistration {
+final class ReplicaRegistration {
 
     /** How many half seconds to wait before a member founds the service anew: another member may have the state and be about to register. */
     private static final int TIMEOUT_TICKS = 6;
@@ -28,7 +28,7 @@ final class CarrierRegistration {
     private boolean leaving;
     private int waits;
 
-    CarrierRegistration(ServicesStateMachine machine, String name) {
+    ReplicaRegistration(ServicesStateMachine machine, String name) {
         this.machine = machine;
         this.name = name;
     }
@@ -61,7 +61,7 @@ final class CarrierRegistration {
     }
 
     private boolean isLive() {
-        return carrier().filter(carrier -> carrier.is(Role.LIVE)).isPresent();
+        return replica().filter(replica -> replica.is(Role.READY)).isPresent();
     }
 
     private Optional<RegisteredObject> object() {
@@ -72,8 +72,8 @@ final class CarrierRegistration {
         return machine.service(name);
     }
 
-    private Optional<Carrier> carrier() {
-        return service().flatMap(service -> service.carrier(machine.self()));
+    private Optional<Replica> replica() {
+        return service().flatMap(service -> service.replica(machine.self()));
     }
 
     private boolean isCurrent() {
@@ -87,7 +87,7 @@ final class CarrierRegistration {
     /** Called every half second while anything is pending. */
     void tick() {
         waits++;
-        if (carrier().filter(carrier -> carrier.is(Role.FETCHING)).isPresent()
+        if (replica().filter(replica -> replica.is(Role.FETCHING)).isPresent()
                 && service()
                         .flatMap(ReplicatedService::fetch)
                         .filter(ObjectStateFetch::isStalled)
@@ -104,7 +104,7 @@ final class CarrierRegistration {
         } else if (object().isPresent()) {
             return isLive() && isDescribed();
         }
-        return carrier().map(carrier -> carrier.is(Role.DORMANT)).orElse(!(isStateful() && isCurrent()));
+        return replica().map(replica -> replica.is(Role.DORMANT)).orElse(!(isStateful() && isCurrent()));
     }
 
     /** Compares what this member has with what the log says, and submits an entry if they differ. */
@@ -115,17 +115,17 @@ final class CarrierRegistration {
         if (asking || !machine.isMember()) {
             return;
         }
-        Optional<Carrier> carrier = carrier();
-        if (carrier.isEmpty()) {
+        Optional<Replica> replica = replica();
+        if (replica.isEmpty()) {
             leaving = false;
             apply();
-        } else if (carrier.get().is(Role.DORMANT)) {
+        } else if (replica.get().is(Role.DORMANT)) {
             leaving = false;
             dormant();
-        } else if (isLost(carrier.get())) {
+        } else if (isLost(replica.get())) {
             ask(EntryCodec.retire(name, isCurrent()));
         } else if (!isDescribed()) {
-            ask(EntryCodec.carry(request(true)));
+            ask(EntryCodec.replicate(request(true)));
         }
         armIfNeeded();
     }
@@ -138,17 +138,17 @@ final class CarrierRegistration {
 
     /** Whether the log has the properties of the object that serves. */
     private boolean isDescribed() {
-        Optional<byte[]> known = carrier()
-                .filter(carrier -> carrier.is(Role.LIVE))
-                .map(carrier -> carrier.properties().bytes());
+        Optional<byte[]> known = replica()
+                .filter(replica -> replica.is(Role.READY))
+                .map(replica -> replica.properties().bytes());
         return known.isEmpty()
                 || object().isEmpty()
                 || Arrays.equals(known.get(), object().get().properties().bytes());
     }
 
     /** Whether this member no longer has what the log says it has. */
-    private boolean isLost(Carrier carrier) {
-        if (carrier.is(Role.LIVE)) {
+    private boolean isLost(Replica replica) {
+        if (replica.is(Role.READY)) {
             return leaving || object().isEmpty() || !isCurrent();
         }
         return object().isEmpty() || service().flatMap(ReplicatedService::fetch).isEmpty();
@@ -158,7 +158,7 @@ final class CarrierRegistration {
         if (!isCurrent()) {
             ask(EntryCodec.retire(name, false));
         } else if (object().isPresent()) {
-            ask(EntryCodec.carry(request(true)));
+            ask(EntryCodec.replicate(request(true)));
         }
     }
 
@@ -169,28 +169,28 @@ final class CarrierRegistration {
                     capture(object().get());
                     return;
                 }
-                ask(EntryCodec.carry(request(true)));
+                ask(EntryCodec.replicate(request(true)));
             } else {
                 capture(object().get());
             }
         } else if (isStateful() && isCurrent()) {
-            ask(EntryCodec.carry(request(false)));
+            ask(EntryCodec.replicate(request(false)));
         }
     }
 
     /** Whether this member may found the service without the state of others. */
     private boolean founds() {
-        return service().isEmpty() || service().get().carriers().isEmpty() && waits >= TIMEOUT_TICKS;
+        return service().isEmpty() || service().get().replicas().isEmpty() && waits >= TIMEOUT_TICKS;
     }
 
-    private CarryRequest request(boolean withObject) {
+    private ReplicaRequest request(boolean withObject) {
         ServiceDescriptor descriptor = withObject
                 ? object().orElseThrow().descriptor()
                 : service().orElseThrow().descriptor();
         long generation = service().map(ReplicatedService::generation).orElse(0L);
         boolean begins = withObject && (!descriptor.stateful() || founds() && initial.isPresent());
         ServiceProperties properties = withObject ? object().orElseThrow().properties() : ServiceProperties.NONE;
-        return new CarryRequest(
+        return new ReplicaRequest(
                 descriptor,
                 withObject,
                 isStateful() && isCurrent(),

@@ -16,23 +16,23 @@ import org.consort.service.ServiceInfo.Role;
  * @param chunks how many chunks of the state are in the log
  * @param properties those of its object
  */
-record Carrier(
+record Replica(
         MemberId member, Role role, long since, Optional<MemberId> donor, int chunks, ServiceProperties properties) {
 
-    static Carrier dormant(MemberId member, long since) {
-        return new Carrier(member, Role.DORMANT, since, Optional.empty(), 0, ServiceProperties.NONE);
+    static Replica dormant(MemberId member, long since) {
+        return new Replica(member, Role.DORMANT, since, Optional.empty(), 0, ServiceProperties.NONE);
     }
 
-    static Carrier live(MemberId member, long since, ServiceProperties properties) {
-        return new Carrier(member, Role.LIVE, since, Optional.empty(), 0, properties);
+    static Replica live(MemberId member, long since, ServiceProperties properties) {
+        return new Replica(member, Role.READY, since, Optional.empty(), 0, properties);
     }
 
-    static Carrier fetching(MemberId member, MemberId donor, long since, ServiceProperties properties) {
-        return new Carrier(member, Role.FETCHING, since, Optional.of(donor), 0, properties);
+    static Replica fetching(MemberId member, MemberId donor, long since, ServiceProperties properties) {
+        return new Replica(member, Role.FETCHING, since, Optional.of(donor), 0, properties);
     }
 
-    Carrier further() {
-        return new Carrier(member, role, since, donor, chunks + 1, properties);
+    Replica further() {
+        return new Replica(member, role, since, donor, chunks + 1, properties);
     }
 
     boolean is(Role wanted) {
@@ -52,7 +52,7 @@ record Carrier(
         out.write(properties.bytes());
     }
 
-    static Carrier read(DataInputStream in) throws IOException {
+    static Replica read(DataInputStream in) throws IOException {
         MemberId member = member(in);
         int role = in.readUnsignedByte();
         if (role >= Role.values().length) {
@@ -60,7 +60,7 @@ record Carrier(
         }
         long since = in.readLong();
         Optional<MemberId> donor = in.readBoolean() ? Optional.of(member(in)) : Optional.empty();
-        return new Carrier(
+        return new Replica(
                 member,
                 Role.values()[role],
                 since,

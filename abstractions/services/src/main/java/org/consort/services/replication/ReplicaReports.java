@@ -10,31 +10,31 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consort.MemberId;
 
-/** The reports of the carriers: how far they are, and the digests of their results. */
-final class CarrierReports {
+/** The reports of the replicas: how far they are, and the digests of their results. */
+final class ReplicaReports {
 
     /** Number of marks for which reports are kept: the last ones. */
     private static final int MARKS = 64;
 
-    /** The digests that the carriers have reported for one mark. A carrier whose digest was found wrong is removed. */
+    /** The digests that the replicas have reported for one mark. A replica whose digest was found wrong is removed. */
     private static final class Poll {
         final TreeMap<MemberId, Long> votes = new TreeMap<>();
     }
 
     private final TreeMap<Long, Poll> polls = new TreeMap<>();
 
-    /** Number of calls that each carrier had executed at its last report, or when it began to serve. */
+    /** Number of calls that each replica had executed at its last report, or when it began to serve. */
     private final TreeMap<MemberId, Long> progress = new TreeMap<>();
 
     private ComparisonMarks.Mark released = ComparisonMarks.Mark.NONE;
 
-    /** The last mark that any carrier has reached. */
+    /** The last mark that any replica has reached. */
     ComparisonMarks.Mark released() {
         return released;
     }
 
-    /** Adds a report. Returns the carriers whose results are known to be wrong now. */
-    List<MemberId> add(MemberId by, ComparisonMarks.Mark mark, Digest digest, List<MemberId> carriers) {
+    /** Adds a report. Returns the replicas whose results are known to be wrong now. */
+    List<MemberId> add(MemberId by, ComparisonMarks.Mark mark, Digest digest, List<MemberId> replicas) {
         progress.merge(by, mark.calls(), Math::max);
         if (mark.calls() > released.calls()) {
             released = mark;
@@ -47,20 +47,20 @@ final class CarrierReports {
         if (polls.size() > MARKS) {
             polls.pollFirstEntry();
         }
-        return wrong(poll, carriers);
+        return wrong(poll, replicas);
     }
 
-    /** The digest of the majority of carriers is right. If all have reported and there is no majority, that of the longest-serving carrier is. */
-    private static List<MemberId> wrong(Poll poll, List<MemberId> carriers) {
+    /** The digest of the majority of replicas is right. If all have reported and there is no majority, that of the longest-serving replica is. */
+    private static List<MemberId> wrong(Poll poll, List<MemberId> replicas) {
         Map<Long, Integer> counts = new HashMap<>();
         Long right = null;
         for (long vote : poll.votes.values()) {
-            if (2 * counts.merge(vote, 1, Integer::sum) > carriers.size()) {
+            if (2 * counts.merge(vote, 1, Integer::sum) > replicas.size()) {
                 right = vote;
             }
         }
-        if (right == null && poll.votes.size() == carriers.size()) {
-            right = poll.votes.get(carriers.get(0));
+        if (right == null && poll.votes.size() == replicas.size()) {
+            right = poll.votes.get(replicas.get(0));
         }
         List<MemberId> wrong = new ArrayList<>();
         for (MemberId each : List.copyOf(poll.votes.keySet())) {
@@ -72,19 +72,19 @@ final class CarrierReports {
         return wrong;
     }
 
-    /** The carriers that are more than this many calls behind the fastest. */
-    List<MemberId> behind(long calls, List<MemberId> carriers) {
-        return carriers.stream()
+    /** The replicas that are more than this many calls behind the fastest. */
+    List<MemberId> behind(long calls, List<MemberId> replicas) {
+        return replicas.stream()
                 .filter(each -> released.calls() - progress.getOrDefault(each, 0L) > calls)
                 .toList();
     }
 
-    /** The carriers have changed. A new one counts as up to date. */
-    void carriers(List<MemberId> carriers, long calls) {
-        progress.keySet().retainAll(carriers);
-        polls.values().forEach(poll -> poll.votes.keySet().retainAll(carriers));
+    /** The replicas have changed. A new one counts as up to date. */
+    void replicas(List<MemberId> replicas, long calls) {
+        progress.keySet().retainAll(replicas);
+        polls.values().forEach(poll -> poll.votes.keySet().retainAll(replicas));
         polls.values().removeIf(poll -> poll.votes.isEmpty());
-        carriers.forEach(each -> progress.putIfAbsent(each, calls));
+        replicas.forEach(each -> progress.putIfAbsent(each, calls));
     }
 
     void save(DataOutput out) throws IOException {

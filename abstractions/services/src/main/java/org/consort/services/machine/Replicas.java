@@ -10,12 +10,12 @@ import org.consort.MemberId;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
 
-/** The members that carry a service. A part of the replicated state. */
-final class Carriers {
+/** The members that replicate a service. A part of the replicated state. */
+final class Replicas {
 
-    private final Map<MemberId, Carrier> all = new TreeMap<>();
+    private final Map<MemberId, Replica> all = new TreeMap<>();
 
-    Collection<Carrier> all() {
+    Collection<Replica> all() {
         return all.values();
     }
 
@@ -23,18 +23,18 @@ final class Carriers {
         return all.isEmpty();
     }
 
-    Optional<Carrier> of(MemberId member) {
+    Optional<Replica> of(MemberId member) {
         return Optional.ofNullable(all.get(member));
     }
 
-    void put(Carrier carrier) {
-        all.put(carrier.member(), carrier);
+    void put(Replica replica) {
+        all.put(replica.member(), replica);
     }
 
     /** Removes a member. Members that were fetching the state from it have to ask again. */
     void remove(MemberId member) {
         all.remove(member);
-        all.values().removeIf(carrier -> carrier.donor().filter(member::equals).isPresent());
+        all.values().removeIf(replica -> replica.donor().filter(member::equals).isPresent());
     }
 
     /** Removes all members that are not in the group any more. */
@@ -47,34 +47,34 @@ final class Carriers {
     /** The members whose objects serve, longest-serving first. */
     List<MemberId> live() {
         return all.values().stream()
-                .filter(carrier -> carrier.is(Role.LIVE))
-                .sorted(Comparator.comparingLong(Carrier::since))
-                .map(Carrier::member)
+                .filter(replica -> replica.is(Role.READY))
+                .sorted(Comparator.comparingLong(Replica::since))
+                .map(Replica::member)
                 .toList();
     }
 
     /** Another member that has the state; one whose object serves, if there is any. */
     Optional<MemberId> donor(MemberId but) {
         return all.values().stream()
-                .filter(carrier -> !carrier.member().equals(but) && !carrier.is(Role.FETCHING))
-                .min(Comparator.<Carrier, Boolean>comparing(carrier -> !carrier.is(Role.LIVE))
-                        .thenComparing(Carrier::since))
-                .map(Carrier::member);
+                .filter(replica -> !replica.member().equals(but) && !replica.is(Role.FETCHING))
+                .min(Comparator.<Replica, Boolean>comparing(replica -> !replica.is(Role.READY))
+                        .thenComparing(Replica::since))
+                .map(Replica::member);
     }
 
     /** The member whose fetch began at this index. */
-    Optional<Carrier> fetch(long index) {
+    Optional<Replica> fetch(long index) {
         return all.values().stream()
-                .filter(carrier -> carrier.is(Role.FETCHING) && carrier.since() == index)
+                .filter(replica -> replica.is(Role.FETCHING) && replica.since() == index)
                 .findFirst();
     }
 
-    /** The carriers as users see them. */
-    List<ServiceInfo.Carrier> info() {
+    /** The replicas as users see them. */
+    List<ServiceInfo.Replica> info() {
         return all.values().stream()
-                .sorted(Comparator.comparing(Carrier::role).thenComparing(Carrier::since))
-                .map(carrier -> new ServiceInfo.Carrier(
-                        carrier.member(), carrier.role(), carrier.properties().values()))
+                .sorted(Comparator.comparing(Replica::role).thenComparing(Replica::since))
+                .map(replica -> new ServiceInfo.Replica(
+                        replica.member(), replica.role(), replica.properties().values()))
                 .toList();
     }
 }
