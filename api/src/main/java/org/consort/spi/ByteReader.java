@@ -176,7 +176,7 @@ public final class ByteReader {
         return at;
     }
 
-    /** A copy of the next bytes, which have no length before them. */
+    /** Returns a copy of the next {@code length} bytes, which have no length prefix. */
     public byte[] getRaw(int length) {
         int at = skip(length);
         byte[] copy = new byte[length];
@@ -184,12 +184,12 @@ public final class ByteReader {
         return copy;
     }
 
-    /** A view of the next bytes, which have no length before them. It is valid as long as the input. */
+    /** Returns a view of the next {@code length} bytes, which have no length prefix. The view is valid as long as the input is. */
     public ByteBuffer getRawView(int length) {
         return bytes.slice(skip(length), length).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** A text of this many bytes in strict UTF-8, which has no length before it. */
+    /** Reads a string of {@code length} bytes in strict UTF-8, without a length prefix. */
     public String getRawText(int length) {
         byte[] utf8 = getRaw(length);
         String text = new String(utf8, StandardCharsets.UTF_8);
@@ -211,7 +211,7 @@ public final class ByteReader {
         return getRawView(remaining());
     }
 
-    /** A copy of bytes, which begin with their length in 4 bytes. The length must be within the limit. */
+    /** Returns a copy of a byte array with a 4-byte length prefix. The length must be within the limit. */
     public byte[] getBytes(int limit) {
         return getRaw(count(limit, 1));
     }
@@ -226,12 +226,12 @@ public final class ByteReader {
         return getText(TEXT_LIMIT);
     }
 
-    /** A text in strict UTF-8, which begins with its length in 4 bytes. The length must be within the limit. */
+    /** Reads a string in strict UTF-8 with a 4-byte length prefix. The length must be within the limit. */
     public String getText(int limitBytes) {
         return getRawText(count(limitBytes, 1));
     }
 
-    /** Elements of at least one byte each, which begin with their number in 4 bytes. The number must be within the limit. */
+    /** Reads a list with a 4-byte count prefix. The count must be within the limit, and each element must take at least one byte. */
     public <T> List<T> getList(int limit, Function<ByteReader, T> element) {
         int count = count(limit, 1);
         List<T> elements = new ArrayList<>(count);

@@ -59,13 +59,17 @@ public final class Frame {
         return this;
     }
 
-    /** Overwrites 4 bytes of fields that were appended before, at this position among the bytes of the fields; see {@link #fieldPosition}. */
+    /**
+     * Overwrites 4 bytes that were appended earlier.
+     *
+     * @param fieldPosition the value of {@link #fieldPosition} before they were appended
+     */
     public Frame setInt(int fieldPosition, int value) {
         fields.putInt(fieldPosition, value);
         return this;
     }
 
-    /** Position of the next field among the bytes of the fields. */
+    /** The offset in {@link #fields} at which the next field is written. */
     public int fieldPosition() {
         return fields.position();
     }
@@ -117,7 +121,7 @@ public final class Frame {
         return fields;
     }
 
-    /** The position among the bytes of the fields at which a range is inserted. */
+    /** The offset in {@link #fields} at which a range is inserted. */
     public int fieldEnd(int range) {
         return fieldEnds[java.util.Objects.checkIndex(range, ranges)];
     }

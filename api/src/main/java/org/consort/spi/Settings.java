@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Settings by name. They are texts, and are read with a type and a range. An invalid setting is refused with an explanation, and for an unknown name
- * with the most similar known one. Immutable.
+ * The named settings of a module. Values are strings, and are checked for type and range when they are read. The error for an unknown name
+ * suggests the most similar known one. Immutable.
  */
 public final class Settings {
 
@@ -66,13 +66,13 @@ public final class Settings {
         return values;
     }
 
-    /** A text. */
+    /** Returns a setting as a string, or the default if it is not set. */
     public String text(String name, String byDefault) {
         return values.getOrDefault(name, byDefault);
     }
 
     /**
-     * A whole number in a range.
+     * Returns an integer setting within a range, or the default if it is not set.
      *
      * @throws IllegalArgumentException if it is not a number, or out of range
      */
@@ -93,7 +93,7 @@ public final class Settings {
     }
 
     /**
-     * {@code true} or {@code false}.
+     * Returns a setting that is {@code true} or {@code false}, or the default if it is not set.
      *
      * @throws IllegalArgumentException if it is neither
      */
@@ -107,7 +107,8 @@ public final class Settings {
     }
 
     /**
-     * A constant of an enum, written in lower case with dashes, for example {@code last-survivor}.
+     * Returns an enum setting, or the default if it is not set. Constants are written in lower case with dashes, for example
+     * {@code last-survivor}.
      *
      * @throws IllegalArgumentException if there is no such constant
      */

@@ -2,7 +2,10 @@ package org.consort.spi;
 
 import java.nio.charset.StandardCharsets;
 
-/** Encodes the texts of users without loss. {@link String#getBytes} replaces an unpaired surrogate with {@code ?}, which makes different texts equal. */
+/**
+ * Encodes user-supplied strings without loss. {@link String#getBytes} replaces an unpaired surrogate with {@code ?}, which makes different
+ * strings equal.
+ */
 public final class Utf8 {
 
     private Utf8() {}

@@ -2,7 +2,7 @@
  * Types that all kinds of modules use: reference-counted memory, frames that are composed without copying, and settings with helpful error messages.
  * All of this must be used on the group's thread, unless a type says otherwise.
  *
- * <p>Read {@link org.consort.spi.Slab} first.
+ * <p>Start with {@link org.consort.spi.Slab}.
  */
 @Export
 @Version("0.1.0")

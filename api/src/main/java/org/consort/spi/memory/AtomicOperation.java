@@ -1,18 +1,18 @@
 package org.consort.spi.memory;
 
 /**
- * An operation that reads and writes a number in one step of the log.
+ * An operation that reads and writes a number atomically, within one log entry.
  *
- * @param kind what it does
- * @param region its {@link RegionView#id}
- * @param offset of the number, a multiple of its width
- * @param type of the number
- * @param expected the expected value, for {@link Kind#EXCHANGE_IF}; else 0
- * @param operand what is set, added, or combined
+ * @param kind the operation
+ * @param region the region's {@link RegionView#id}
+ * @param offset the offset of the number, a multiple of its width
+ * @param type the type of the number
+ * @param expected the bits of the expected value for {@link Kind#EXCHANGE_IF}; otherwise 0
+ * @param operand the bits of the operand
  */
 public record AtomicOperation(Kind kind, long region, long offset, PrimitiveType type, long expected, long operand) {
 
-    /** What it does with the current number. */
+    /** The operation to apply to the current value. */
     public enum Kind {
         /** Sets the operand. */
         EXCHANGE,
@@ -36,7 +36,7 @@ public record AtomicOperation(Kind kind, long region, long offset, PrimitiveType
         }
     }
 
-    /** The number after the operation. */
+    /** Returns the bits of the number after the operation, given its bits before. */
     public long apply(long bits) {
         long next = switch (kind) {
             case EXCHANGE -> operand;

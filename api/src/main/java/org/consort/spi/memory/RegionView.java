@@ -20,19 +20,19 @@ public interface RegionView {
     /** Identifies the region, even if another one gets the same name later: the index of the entry that created it. */
     long id();
 
-    /** Its size. */
+    /** The size of the region, in bytes. */
     long sizeBytes();
 
     /** Begins a read. The stamp is even if there are only complete entries, and odd while one is being written. */
     long stamp();
 
     /**
-     * Eight bytes as they are at this moment, the first one lowest; those after the end are 0.
+     * Reads 8 bytes, little-endian. Bytes beyond the end of the region are 0.
      *
-     * @param number of the word, from 0 to below {@code sizeBytes / 8}, rounded up
+     * @param number the offset divided by 8; the word must start inside the region
      */
     long word(long number);
 
-    /** Ends a read: true if it saw exactly a prefix of the log. */
+    /** Ends a read. Returns true if the bytes that were read are consistent, and false if the read must be repeated. */
     boolean isStill(long stamp);
 }

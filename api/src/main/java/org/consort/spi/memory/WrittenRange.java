@@ -3,8 +3,8 @@ package org.consort.spi.memory;
 /**
  * Bytes that a session has written.
  *
- * @param region its {@link RegionView#id}
- * @param offset of the first
+ * @param region the region's {@link RegionView#id}
+ * @param offset the offset of the first byte
  * @param bytes must not be modified
  */
 public record WrittenRange(long region, long offset, byte[] bytes) {
@@ -22,7 +22,7 @@ public record WrittenRange(long region, long offset, byte[] bytes) {
         return Long.hashCode(region * 31 + offset) * 31 + java.util.Arrays.hashCode(bytes);
     }
 
-    /** For a person. */
+    /** A short description, without the bytes. */
     @Override
     public String toString() {
         return bytes.length + " bytes at " + offset;

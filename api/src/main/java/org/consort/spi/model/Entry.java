@@ -32,7 +32,7 @@ public interface Entry {
     int length();
 
     /**
-     * A read-only view of the payload with its own position. It is big-endian like every new buffer, and valid for the call. Each call allocates a
+     * A read-only view of the payload with its own position. It is big-endian, and valid only during the call. Each call allocates a
      * buffer.
      */
     ByteBuffer payload();

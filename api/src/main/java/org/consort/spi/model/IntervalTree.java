@@ -10,8 +10,8 @@ import org.consort.Registration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values that each belong to an interval of keys, such as watches. A search or a change takes time for what it finds or changes, and hardly any for
- * the other values. Thread-safe: a search sees all changes that were complete when it began.
+ * An index of values by key interval, used for example for watches. The cost of a search or a change depends on the number of matches, and
+ * only logarithmically on the size of the tree. Thread-safe: a search sees all changes that completed before it began.
  */
 public final class IntervalTree<K, V> {
 
@@ -39,12 +39,12 @@ public final class IntervalTree<K, V> {
     private final AtomicReference<@Nullable Node<K, V>> root = new AtomicReference<>();
     private final AtomicLong numbers = new AtomicLong();
 
-    /** An empty tree, with the order of its keys. */
+    /** Creates an empty tree with this key order. */
     public IntervalTree(Comparator<? super K> order) {
         this.order = order;
     }
 
-    /** Adds a value for the keys from {@code from} on, up to {@code to}, exclusive. Closing the registration removes it. */
+    /** Adds a value for the keys from {@code from} (inclusive) to {@code to} (exclusive). Closing the registration removes it. */
     public Registration add(K from, K to, V value) {
         Interval<K, V> added = new Interval<>(from, to, value, numbers.incrementAndGet());
         root.updateAndGet(all -> join(join(before(all, added), node(added, null, null)), after(all, added)));

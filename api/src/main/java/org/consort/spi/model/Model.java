@@ -3,17 +3,18 @@ package org.consort.spi.model;
 import java.util.Map;
 
 /**
- * One abstraction model in one group at one node, from {@link org.consort.Node#join} on. It has the API object that users hold, and creates the state
- * machine for each incarnation of the member. A live node that was declared dead rejoins as another member with the group's state. Its users should
- * notice that as little as possible.
+ * The instance of a model for one group on one node, created by {@link org.consort.Node#join}. It provides the API object that users hold,
+ * and creates the state machine for each incarnation of the member. A live node that was declared dead rejoins as another member with the
+ * group's state. The model should hide this from its users as far as possible.
  *
- * <p>Registrations of users stay in force: each new machine applies them from its first entry on. Requests never wait while no machine is in the
- * group. Submissions are then rejected with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
+ * <p>Users' registrations stay in effect: each new machine applies them from its first entry on. Requests never wait while no machine is in
+ * the group. Submissions are then rejected with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  *
- * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state that the old one has saved, and
- * gets none of its objects. If the type of the API is an interface, users keep the objects that they have. The host repeats their registrations with
- * the new version's API, if they were made by methods that return a {@link org.consort.Registration}. The object that users hold also
- * implements the other public interfaces of the API object that come from the same bundle as {@link ModelFactory#type}.
+ * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state that the old one has
+ * saved, and gets none of its objects. If the type of the API is an interface, users keep the objects that they have. The host repeats
+ * their registrations with the new version's API, if they were made by methods that return a {@link org.consort.Registration}. The object
+ * that users hold also implements the other public interfaces of the API object that come from the same bundle as
+ * {@link ModelFactory#type}.
  */
 public interface Model {
 
@@ -24,12 +25,12 @@ public interface Model {
     Object api();
 
     /**
-     * Creates the state machine for a new incarnation of the member. Its state is that before the first entry: the machine then adopts the group's
-     * state, or takes part in founding a new group. The machine before this one, if any, has stopped, and its pending tasks must not change the new
-     * state. Called on the group's thread of the new incarnation.
+     * Creates the state machine for a new incarnation of the member. It starts with an empty state, and then adopts the group's state, or
+     * takes part in founding a new group. The previous machine, if any, has stopped, and its pending tasks must not change the new state.
+     * Called on the group's thread of the new incarnation.
      *
-     * @param context the machine's own context: after the end of the incarnation it rejects submissions, and drops answers, timers and tasks for the
-     *     group's thread
+     * @param context the machine's own context: after the end of the incarnation it rejects submissions, and drops answers, timers and
+     *     tasks for the group's thread
      */
     StateMachine machine(StateMachineContext context);
 

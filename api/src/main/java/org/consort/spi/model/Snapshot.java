@@ -3,10 +3,10 @@ package org.consort.spi.model;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The state of a model at one index. It does not change when the log moves on. */
+/** The state of a model at one index. It does not change when later entries are applied. */
 public interface Snapshot extends AutoCloseable {
 
-    /** Writes the state. Called once, on another thread than the group's; may block on the stream. */
+    /** Writes the state. Called once, on a thread other than the group's. It may block on the stream. */
     void writeTo(OutputStream out) throws IOException;
 
     /** Frees the snapshot. Called once, on any thread. */

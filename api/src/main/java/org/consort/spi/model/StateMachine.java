@@ -23,30 +23,30 @@ public interface StateMachine {
      * Applies the next entry of the log for this model.
      *
      * @param entry borrowed for the call
-     * @return the response to the submitter; only needed where {@link Entry#isLocal}, {@link #NOTHING} elsewhere
+     * @return the response to the submitter. If the entry is not {@linkplain Entry#isLocal local}, return {@link #NOTHING}
      */
     ByteBuffer apply(Entry entry);
 
-    /** A message at level broadcast or reliable has arrived. It must not change the replicated state. */
+    /** Handles a message of level {@code BEST_EFFORT} or {@code RELIABLE}. This must not change the replicated state. */
     default void receive(Entry entry) {}
 
     /**
-     * A view is the next entry of the log. This is the first call on the group's thread, with the view in which the machine begins. If there is a
-     * {@link #restore}, it comes before. This member may not be in that first view yet.
+     * Applies a view, which is the next entry of the log. The first call on the group's thread is always this one, with the view in which
+     * the machine starts. Only {@link #restore} can come earlier. This member may not be in that first view yet.
      */
     void viewChanged(View view);
 
-    /** A tally of the answers to a vote is the next entry of the log. */
+    /** Applies a tally of the answers to a vote, which is the next entry of the log. */
     default void tallied(Tally tally, long index) {}
 
-    /** A timer that was set with {@link StateMachineContext#callAfter} has expired. This is a local event, at no defined position of the log. */
+    /** Called when a timer of {@link StateMachineContext#callAfter} expires. This is a local event, at no defined position of the log. */
     default void alarm(long token) {}
 
-    /** Captures the present state. This must be fast; see {@link Snapshot}. */
+    /** Captures the current state. This must be fast; see {@link Snapshot}. */
     Snapshot snapshot();
 
     /**
-     * Replaces the state with that of a snapshot. Called on another thread than the group's, while no other method is called.
+     * Replaces the state with that of a snapshot. Called on a thread other than the group's, while no other method is called.
      *
      * @throws IOException if the bytes end too soon or are invalid; the member then tries another sponsor
      */
@@ -61,8 +61,8 @@ public interface StateMachine {
     }
 
     /**
-     * The last call. All callers that still wait for this machine must get an answer now. Called on the group's thread, or after a {@link #restore}
-     * on the thread of that.
+     * Stops the machine. This is the last call, and it must complete all requests that still wait for this machine. Called on the group's
+     * thread, or on the thread that called {@link #restore}.
      */
     default void stop() {}
 }

@@ -1,8 +1,8 @@
 /**
- * The SPI for abstraction models. An {@link org.consort.spi.model.StateMachine} is a deterministic state machine over the log, and a
- * {@link org.consort.spi.model.Model} has the API object for users. Consort's own models use the same SPI.
+ * The SPI for models. A {@link org.consort.spi.model.StateMachine} is a deterministic state machine over the log, and a
+ * {@link org.consort.spi.model.Model} provides the API object for users. Consort's own models use the same SPI.
  *
- * <p>Read {@link org.consort.spi.model.StateMachine} first. Test an implementation with the contract suite
+ * <p>Start with {@link org.consort.spi.model.StateMachine}. Test an implementation with the contract suite
  * {@code org.consort.testkit.abstraction.AbstractionContract}.
  */
 @Export

@@ -7,8 +7,8 @@ import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 
 /**
- * Passes a protocol's effects on until it is shut. A protocol that was stopped continues to send frames, so that others can recover missing blocks,
- * but delivers nothing. A helper for authors of protocols; its use is optional.
+ * A context that forwards a protocol's calls until it is shut. A protocol that was stopped continues to send frames, so that others can
+ * recover missing blocks, but delivers nothing. A helper for authors of protocols; its use is optional.
  */
 public final class GatedContext implements ProtocolContext {
 
@@ -18,7 +18,7 @@ public final class GatedContext implements ProtocolContext {
     private boolean muted;
     private String why = "";
 
-    /** Creates an open gate. */
+    /** Wraps a context. The wrapper starts open. */
     public GatedContext(ProtocolContext context) {
         this.context = context;
     }
@@ -28,7 +28,7 @@ public final class GatedContext implements ProtocolContext {
         return shut;
     }
 
-    /** Stops all deliveries: for {@link Protocol#stop}. */
+    /** Stops all deliveries. Call this from {@link Protocol#stop}. */
     public void shut() {
         shut = true;
     }
@@ -38,13 +38,13 @@ public final class GatedContext implements ProtocolContext {
         return out;
     }
 
-    /** Shuts the gate, and marks this member as out of the group: for {@link Protocol#close}. */
+    /** Stops all deliveries, and marks this member as out of the group. Call this from {@link Protocol#close}. */
     public void end() {
         shut = true;
         out = true;
     }
 
-    /** Stops or resumes sending: for a protocol whose state is not stable yet. */
+    /** Stops or resumes sending. Use this while the protocol's state is not yet stable on disk. */
     public void mute(boolean quiet) {
         muted = quiet;
     }
@@ -64,7 +64,7 @@ public final class GatedContext implements ProtocolContext {
         return context.sync();
     }
 
-    /** Passes the view on, and then shuts the gate. */
+    /** Forwards the view, and then shuts this context. */
     @Override
     public void resumed(View view) {
         if (!shut) {
@@ -85,7 +85,7 @@ public final class GatedContext implements ProtocolContext {
         }
     }
 
-    /** False if the gate is shut: a protocol that was stopped continues silently and releases what it holds. */
+    /** False if this context is shut: a protocol that was stopped continues silently and releases what it holds. */
     @Override
     public boolean isOver() {
         return !shut && context.isOver();
@@ -98,7 +98,7 @@ public final class GatedContext implements ProtocolContext {
         }
     }
 
-    /** Passes the event on if the gate is open. In any case this member is out of the group afterwards. */
+    /** Forwards the event unless this context is shut. In either case, this member is then out of the group. */
     @Override
     public void excluded(String reason) {
         boolean says = !shut;
@@ -108,7 +108,7 @@ public final class GatedContext implements ProtocolContext {
         }
     }
 
-    /** Passes each reason on once, however often it is reported. */
+    /** Forwards the reason, unless it is the same as the last one. */
     @Override
     public void stalled(String now) {
         if (!shut && !why.equals(now)) {

@@ -23,8 +23,8 @@ public interface ProtocolContext {
     Channel.Offer send(MemberId to, Frame frame);
 
     /**
-     * A frame to append to and {@link #send}. There is only one, and the next call clears it. It begins with the host's own header, so its length is
-     * not zero. The receiver gets only what was appended.
+     * Returns a frame to fill and {@link #send}. There is only one, and the next call clears it. It begins with the host's own header, so
+     * its length is not zero. The receiver gets only what was appended.
      */
     Frame frame();
 
@@ -46,42 +46,46 @@ public interface ProtocolContext {
     /** Installs a view that this member is in; {@code view.index()} is the next index of the log. */
     void install(View view);
 
-    /** This member is no longer in the group: it has left, or was declared dead. The protocol does nothing more. */
+    /** Reports that this member is no longer in the group: it has left, or was declared dead. The protocol does nothing more. */
     void excluded(String why);
 
-    /** The group can't continue, or can again (empty reason). The reason is a message for operators, and says which members the group waits for. */
+    /**
+     * Reports that the group can't continue or, with an empty reason, that it can again. The reason is a message for operators, and says
+     * which members the group waits for.
+     */
     void stalled(String why);
 
     /**
-     * Records that the group may continue without these members. A protocol calls this before it consents to a decision that does not need theirs. If
-     * this node loses its power afterwards, the members that were left out learn of it when the node returns, and do not continue on their own.
+     * Records that the group may continue without these members. A protocol calls this before it agrees to a decision that does not need
+     * their agreement. If this node loses power afterwards, the members that were left out learn of it when the node returns, and do not
+     * continue on their own.
      *
      * <p>A protocol that does not do so must ignore {@link Protocol#diedInContact}.
      *
-     * @return true if the record is stable; if not, the protocol must not consent yet, and asks again at the next {@link Protocol#burstEnd}
+     * @return true if the record is stable; if not, the protocol must not agree yet, and asks again at the next {@link Protocol#burstEnd}
      */
     default boolean leavesOut(Collection<MemberId> members) {
         return true;
     }
 
-    /** The answers to a {@linkplain Protocol#vote vote} are collected at this member, which writes them to the log. */
+    /** Reports the collected answers to a {@linkplain Protocol#vote vote}. This member's host writes them to the log. */
     void collected(Tally tally);
 
     /**
-     * Everything that the group had acknowledged when {@link Protocol#readIndex} was called is delivered here, so a read is now linearizable. A host
-     * that never calls that method need not implement this one.
+     * Reports that a read is now linearizable: this member has delivered everything that the group had acknowledged when
+     * {@link Protocol#readIndex} was called. A host that never calls that method need not implement this one.
      *
      * @param index the last index delivered, which is not less than the last one acknowledged at that time
      */
     default void readable(long token, long index) {}
 
-    /** Communication with this member fails although it is not suspected. The host treats it like a suspect. */
+    /** Reports that communication with a member fails although it is not suspected. The host then treats it as suspected. */
     void complain(MemberId peer, String why);
 
     /**
-     * Appends a record to this protocol's records on disk. Only for a protocol that {@linkplain ProtocolFactory#isDurable stores records}, and not
-     * before the first call of {@link Protocol#checkpoint}. The record is stable when a later {@link #sync} is answered. Before that, a crash may
-     * lose it, but never an earlier record without it.
+     * Appends a record to this protocol's records on disk. Only for a protocol that {@linkplain ProtocolFactory#isDurable stores records},
+     * and not before the first call of {@link Protocol#checkpoint}. The record is stable when a later {@link #sync} is answered. Before
+     * that, a crash may lose it, together with all later records.
      *
      * @param record the caller can reuse it when this returns; at most {@link #FRAME_LIMIT_BYTES}
      */
@@ -92,7 +96,7 @@ public interface ProtocolContext {
     /**
      * Makes all records stable. Several calls may share one write to the disk.
      *
-     * @return a number that grows; {@link Protocol#stored} answers with this or a greater one
+     * @return an increasing token. {@link Protocol#stored} is later called with this token or a greater one
      */
     default long sync() {
         throw new IllegalStateException("this protocol stores no records");

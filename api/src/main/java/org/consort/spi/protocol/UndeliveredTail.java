@@ -4,16 +4,16 @@ import java.util.List;
 import org.consort.View;
 
 /**
- * What a member has and has not delivered, for an operator who forces the group to continue with the reachable members. Members that are
- * lost may have delivered and acknowledged it.
+ * The entries that a member holds but has not delivered. They are used when an operator forces the group to continue, because the missing
+ * members may have delivered and acknowledged them.
  *
- * @param standing compared element by element, where the first difference decides. Of several members of an epoch, the one with the greatest value
- *     has everything that any of them has and that any member may have delivered
- * @param entries in the order of delivery; borrowed until the next call of the protocol
+ * @param standing ranks the members of an epoch, in lexicographic order. The member with the greatest value holds every entry that any of
+ *     them holds and that any member may have delivered
+ * @param entries the entries in delivery order; borrowed until the next call of the protocol
  */
 public record UndeliveredTail(List<Long> standing, List<Entry> entries) {
 
-    /** Nothing. */
+    /** An empty tail. */
     public static final UndeliveredTail NONE = new UndeliveredTail(List.of(), List.of());
 
     /** A block or a view. */
@@ -22,7 +22,7 @@ public record UndeliveredTail(List<Long> standing, List<Entry> entries) {
     /** A block. */
     public record Ordered(Block block) implements Entry {}
 
-    /** A view. Blocks after it may come from members that are not in the views before. */
+    /** A view. Blocks after it may come from members that are not in earlier views. */
     public record Entered(View view) implements Entry {}
 
     /** Copies the lists. */

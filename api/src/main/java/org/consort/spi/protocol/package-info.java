@@ -2,7 +2,7 @@
  * The SPI for protocols. A {@link org.consort.spi.protocol.Protocol} is a deterministic state machine that makes the members of a group agree on one
  * order.
  *
- * <p>Read {@link org.consort.spi.protocol.Protocol} first. Test an implementation with the contract suite
+ * <p>Start with {@link org.consort.spi.protocol.Protocol}. Test an implementation with the contract suite
  * {@code org.consort.testkit.protocol.ProtocolContract} and the simulator.
  */
 @Export

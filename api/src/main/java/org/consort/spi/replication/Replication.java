@@ -8,17 +8,20 @@ import java.util.List;
 import org.consort.MemberId;
 
 /**
- * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one, whether it replicates the
- * service or not.
+ * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one, whether it
+ * replicates the service or not.
  *
- * <p><em>Log events</em> ({@link #ordered}, {@link #received}, {@link #changed}) come in the same order at all members. Only they may change the state
- * that {@link #save} writes. <em>Local events</em> ({@link #executed}, {@link #attempted}) come only where the object is. If they matter to other
- * members, the algorithm has to {@linkplain ReplicationContext#send send a message}. All methods are called on the group's thread, so they must not block. They must
- * not read a clock or a random source.
+ * <p><em>Log events</em> ({@link #ordered}, {@link #received}, {@link #changed}) come in the same order at all members. Only they may
+ * change the state that {@link #save} writes. <em>Local events</em> ({@link #executed}, {@link #attempted}) occur only at members that have
+ * an object. If they matter to other members, the algorithm has to {@linkplain ReplicationContext#send send a message}. All methods are
+ * called on the group's thread, so they must not block. They must not read a clock or a random source.
  */
 public interface Replication {
 
-    /** A call was added to the log, and at least one member replicates the service. Only here {@link ReplicationContext#refuse} may be called. */
+    /**
+     * A call was added to the log, and at least one member replicates the service. {@link ReplicationContext#refuse} may be called only
+     * from this method.
+     */
     void ordered(ServiceCall call);
 
     /**
@@ -31,11 +34,11 @@ public interface Replication {
     void received(MemberId by, ByteBuffer message, long index);
 
     /**
-     * The replicas of the service or the members of the group have changed. Also called once at the beginning of each incarnation, and after
-     * {@link #restore}.
+     * The replicas of the service or the members of the group have changed. Also called once at the beginning of each incarnation, and
+     * after {@link #restore}.
      *
      * @param replicas the members whose objects serve now, longest-serving first
-     * @param present the members of the group
+     * @param present the current members of the group
      * @param index position of the change in the log
      */
     void changed(List<MemberId> replicas, List<MemberId> present, long index);

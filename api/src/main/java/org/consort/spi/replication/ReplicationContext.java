@@ -7,9 +7,9 @@ import org.consort.MemberId;
 /**
  * The services that the host offers to a {@link Replication} at its member. All methods must be called on the group's thread.
  *
- * <p>The operations of a service ({@link #execute}, {@link #apply}) follow from log events only. Each member keeps a checkpoint of the service's
- * state as bytes, and the operations since. Joiners and objects that are registered later get their state from these. An object applies the
- * operations later, on a worker thread.
+ * <p>The operations of a service ({@link #execute}, {@link #apply}) must be triggered only by log events. Each member keeps a checkpoint of
+ * the service's state as bytes, and the operations since. Joiners and objects that are registered later get their state from these. An
+ * object applies the operations later, on a worker thread.
  */
 public interface ReplicationContext {
 
@@ -22,23 +22,24 @@ public interface ReplicationContext {
     /** Whether this member's object has executed all its calls; false if there is no object. */
     boolean isIdle();
 
-    /** For a log event: the objects of all replicas execute this call. */
+    /** Makes the objects of all replicas execute this call. Call this only while handling a log event. */
     void execute(ServiceCall call);
 
     /**
-     * For a log event: changes the state of the service at all replicas.
+     * Changes the state of the service at all replicas. Call this only while handling a log event.
      *
-     * @param own true at the member whose object has this change already, from its {@link #attempt}
+     * @param own true at the member whose object already has this change from its {@link #attempt}
      */
     void apply(StateChange change, long index, boolean own);
 
     /**
-     * This member's object executes these calls now, before their outcome is in the log. If the results become too large, it executes only some of
-     * them, but at least one. There can be only one attempt at a time: it ends with {@link #apply} of its change, or with {@link #discardAttempt}.
+     * Makes this member's object execute these calls speculatively, before their outcome is in the log. If the results become too large, it
+     * executes only some of them, but at least one. There can be only one attempt at a time: it ends with {@link #apply} of its change, or
+     * with {@link #discardAttempt}.
      */
     void attempt(List<ServiceCall> calls);
 
-    /** Discards the present attempt: the object gets the state that is in the log again. */
+    /** Discards the current attempt, and restores the object to the state that is in the log. */
     void discardAttempt();
 
     /**
@@ -51,21 +52,21 @@ public interface ReplicationContext {
     /** Gives the caller the result, if the caller is at this member and has no answer yet. */
     void answer(long call, ByteBuffer result);
 
-    /** Tells the caller, if it is at this member, that the result is lost. */
+    /** Reports to the caller, if it is at this member, that the result is lost. */
     void lost(long call, String why);
 
-    /** Tells all callers of this service at this member that still wait that their results are lost. */
+    /** Reports to all waiting callers of this service at this member that their results are lost. */
     void lostAll(String why);
 
-    /** Refuses the call because too many wait. Only allowed during {@link Replication#ordered}. */
+    /** Refuses the call because too many calls are waiting. Only allowed during {@link Replication#ordered}. */
     void refuse(String why);
 
-    /** For a log event: the member's object stops serving, and must fetch the state again. */
+    /** Makes a member's object stop serving and fetch the state again. Call this only while handling a log event. */
     void demote(MemberId member, String why);
 
     /**
-     * For a log event: the results of a member differ from the majority's. This is counted. If {@link #ejectsOnMismatch} is true, the member leaves the
-     * group.
+     * Counts that a member's results differ from the majority's, and ejects the member if {@link #ejectsOnMismatch} is true. Call this only
+     * while handling a log event.
      */
     void mismatch(MemberId member, String why);
 }

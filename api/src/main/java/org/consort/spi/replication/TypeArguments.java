@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types that the type variables of a generic type stand for, for encodings that need the types of its parts. In {@code Pair<String, Integer>}, for
- * example, the variables of the record {@code Pair<A, B>} stand for {@code String} and {@code Integer}. Immutable.
+ * Resolves the type variables of a generic type, for encodings that need the types of its components. In {@code Pair<String, Integer>}, for
+ * example, the variables of the record {@code Pair<A, B>} resolve to {@code String} and {@code Integer}. Immutable.
  */
 public final class TypeArguments {
 

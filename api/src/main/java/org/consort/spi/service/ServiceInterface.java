@@ -17,8 +17,8 @@ import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * The methods that callers of a service can use: those of its interface and of the interfaces that this extends, each one once. The type variables of
- * generic interfaces are replaced by the types that they stand for. Thread-safe.
+ * The callable methods of a service's interface, including inherited ones. Each method appears once, with its type variables resolved.
+ * Thread-safe.
  */
 public final class ServiceInterface {
 
@@ -108,9 +108,9 @@ public final class ServiceInterface {
     }
 
     /**
-     * The method that a caller has called, perhaps by an interface that this one extends.
+     * Returns the service method for a called method, which may be declared in a superinterface.
      *
-     * @throws IllegalArgumentException if it is no method of this interface
+     * @throws IllegalArgumentException if it is not a method of this interface
      */
     public ServiceMethod method(Method called) {
         ServiceMethod method = methods.get(signatures.getOrDefault(erased(called), ""));

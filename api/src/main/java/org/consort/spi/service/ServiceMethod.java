@@ -9,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 import org.consort.spi.replication.TypeArguments;
 
 /**
- * A method of a {@link ServiceInterface}. Its types contain no type variables, but what these stand for in that interface.
+ * A method of a {@link ServiceInterface}. Its type variables are resolved for that interface.
  *
- * @param method calls the object
+ * @param method the method to invoke on the object
  * @param signature identifies the method in requests, for example {@code add(long,java.lang.String)}
  * @param parameterTypes the types of the arguments
- * @param returnType the type that it declares to return
+ * @param returnType the declared return type
  * @param exceptionTypes the exceptions that it declares
  */
 public record ServiceMethod(

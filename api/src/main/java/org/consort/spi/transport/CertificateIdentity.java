@@ -25,9 +25,9 @@ public record CertificateIdentity(Certificates certificates) {
     private static final int CHAIN_LIMIT = 8;
 
     /**
-     * Signs a text. The text must show its purpose, so that nobody can use the signature for another one.
+     * Signs a message. The message must state its purpose, so that the signature can't be reused for another purpose.
      *
-     * @return the certificate chain and the signature, for {@link #check} at another node; without the text
+     * @return the certificate chain and the signature, for {@link #check} at another node; without the message
      * @throws IllegalArgumentException if the key is of an unknown kind
      */
     public byte[] sign(byte[] what) {
@@ -56,9 +56,9 @@ public record CertificateIdentity(Certificates certificates) {
     /**
      * Checks a signature of another node.
      *
-     * @param what the text that it must have signed
+     * @param what the message that it must have signed
      * @param sent the result of {@link #sign} there
-     * @throws Denied unless the member of this name has signed the text, with a certificate that is trusted now
+     * @throws Denied unless the member of this name has signed the message, with a certificate that is trusted now
      */
     public void check(String member, byte[] what, byte[] sent) throws Denied {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(sent))) {

@@ -95,7 +95,7 @@ public record Certificates(PrivateKey key, List<X509Certificate> chain, X509Trus
     /**
      * Checks that this node's certificate belongs to the member.
      *
-     * @throws IllegalArgumentException if it does not; has the names of the certificate
+     * @throws IllegalArgumentException if it does not; the message lists the names in the certificate
      */
     public void requireName(String member) {
         List<String> names = names(chain.get(0));

@@ -69,14 +69,15 @@ public interface Channel {
     boolean isWritable(MemberId to);
 
     /**
-     * The message with which another process reports that this member has ended. That process connects to the address of another member over TCP,
-     * sends the message, and tries again until it receives a byte in return. The channel there then calls {@link ChannelHandler#reported}. May be
-     * called from any thread.
+     * Returns the message with which another process can report that this member has crashed. That process connects to the address of
+     * another member over TCP, sends the message, and tries again until it receives a byte in return. The channel there then calls
+     * {@link ChannelHandler#reported}. May be called from any thread.
      *
-     * <p>A transport with certificates signs the message. It is valid only as long as the member's present certificate is trusted, so a member that runs
-     * for long has to get a new message from time to time.
+     * <p>A transport with certificates signs the message. It is valid only as long as the member's current certificate is trusted, so a
+     * long-running member has to get a new message from time to time.
      *
-     * @param content at most {@link #REPORT_LIMIT_BYTES}; if the channel has a {@link LinkAuthenticator}, {@link LinkAuthenticator#TOKEN_LIMIT} more, for a proof
+     * @param content at most {@link #REPORT_LIMIT_BYTES}; if the channel has a {@link LinkAuthenticator},
+     *     {@link LinkAuthenticator#TOKEN_LIMIT} more, for a proof
      * @return empty if the transport does not accept such messages
      * @throws IllegalArgumentException if the content is too long
      */

@@ -29,7 +29,7 @@ public interface ChannelHandler {
      */
     void frame(MemberId from, Slab slab, int offset, int length);
 
-    /** All frames of one read were delivered, or a task has run. Send now everything that waits. */
+    /** Marks the end of a batch: all frames of one read were delivered, or a task has run. The handler should now send its pending data. */
     void burstEnd();
 
     /** The link has room again after {@link Channel.Offer#BUSY}. */
@@ -42,7 +42,7 @@ public interface ChannelHandler {
      * Another process reports that this member has ended, see {@link Channel#crashReport}. Reports may come more than once. If neither the
      * transport has certificates nor the channel a {@link LinkAuthenticator}, anybody who can reach the port can send them.
      *
-     * @param content what the member had passed to {@link Channel#crashReport} last
+     * @param content the last content that the member passed to {@link Channel#crashReport}
      */
     default void reported(MemberId peer, byte[] content) {}
 
@@ -63,7 +63,7 @@ public interface ChannelHandler {
         SILENT,
         /** There is a node, but it is not in a group of this name. */
         NO_SUCH_GROUP,
-        /** It is another member than the one dialled. */
+        /** A different member answers than the one that was dialled. */
         OTHER_MEMBER,
         /** The member at this address has the same name as this node. */
         SAME_NAME,
@@ -73,7 +73,7 @@ public interface ChannelHandler {
         SELF,
         /** A node of the group is there, but with another security level, or one of the two nodes does not trust the other. */
         DENIED,
-        /** The address can't be right: this is an error in the configuration of the node that dials it. */
+        /** The address is invalid. This is an error in this node's configuration. */
         NO_ADDRESS
     }
 }

@@ -1,8 +1,8 @@
 package org.consort.spi.transport;
 
 /**
- * Why a transport believes that a process has ended. Silence is no evidence. A process that has said goodbye may have closed its port and still be
- * running. So there is no {@link #PORT_CLOSED} for it until a link to it is up again.
+ * Why a transport believes that a process has ended. Silence is not evidence. A process that has said goodbye may have closed its port and
+ * still be running. {@link #PORT_CLOSED} is therefore not reported for it until a link to it is up again.
  */
 public enum CrashEvidence {
     /** A link broke without a goodbye, and the member's port now refuses connections. A firewall can cause this, too. */

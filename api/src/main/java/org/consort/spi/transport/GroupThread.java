@@ -21,8 +21,8 @@ public interface GroupThread {
     long nowNanos();
 
     /**
-     * Sets the timer: {@link ChannelHandler#deadline} is called once at this time, and not at the time that was set before. {@link Long#MAX_VALUE}
-     * for never.
+     * Sets the timer: {@link ChannelHandler#deadline} is called once at this time. This replaces the previous time; {@link Long#MAX_VALUE}
+     * cancels the timer.
      */
     void wakeAt(long nanos);
 }

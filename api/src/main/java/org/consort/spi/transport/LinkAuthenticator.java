@@ -3,13 +3,13 @@ package org.consort.spi.transport;
 import org.consort.MemberId;
 
 /**
- * Authenticates the other end of a link during the transport's handshake: it must belong to the group. The transport carries the tokens and obeys the
- * result; it knows nothing of keys. Thread-safe.
+ * Authenticates the other end of a link during the transport's handshake: it must belong to the group. The transport carries the tokens and
+ * enforces the result, but never sees a key. Thread-safe.
  *
  * <p>An exchange has four tokens. The dialling side sends its {@link Dialled#opening} with its handshake, and receives the other side's
- * {@link Accepted#challenge}. It sends a {@link Dialled#proof}, and receives the response with the other side's {@link Accepted#confirmation}. The
- * dialled side reveals nothing about the group, in particular no member's name, before it has checked the proof. The dialling side ignores a response
- * until it has checked the confirmation.
+ * {@link Accepted#challenge}. It sends a {@link Dialled#proof}, and receives the response with the other side's
+ * {@link Accepted#confirmation}. The dialled side reveals nothing about the group, in particular no member's name, before it has checked
+ * the proof. The dialling side ignores a response until it has checked the confirmation.
  */
 public interface LinkAuthenticator {
 
@@ -46,7 +46,7 @@ public interface LinkAuthenticator {
          *
          * @param who the member that has responded
          * @param answer the exact bytes of its response
-         * @throws Denied if it does not belong to the group, or is another member than it claims
+         * @throws Denied if it does not belong to the group, or is not the member that it claims to be
          */
         void confirmed(MemberId who, byte[] answer, byte[] confirmation) throws Denied;
 
@@ -65,7 +65,7 @@ public interface LinkAuthenticator {
          *
          * @param from the member that it claims to be
          * @param hello the exact bytes of its handshake
-         * @throws Denied if it does not belong to the group, or is another member than it claims
+         * @throws Denied if it does not belong to the group, or is not the member that it claims to be
          */
         void proven(MemberId from, byte[] hello, byte[] proof) throws Denied;
 

@@ -3,7 +3,7 @@ package org.consort.spi.transport;
 import java.util.Map;
 
 /**
- * A configured communication technology that is open on this node. All groups of the node share its port, and each handshake names the group. As an
+ * An open transport on this node, such as TCP or Aeron. All groups of the node share its port, and each handshake names the group. As an
  * OSGi service it has the properties {@code consort.transport} (its type) and {@code consort.address}.
  *
  * <p>Thread-safe.
@@ -38,8 +38,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Says goodbye to all peers, so that none of them takes the closed port for a crash. Then closes all channels, ports and threads, and waits until
-     * that is done.
+     * Says goodbye to all peers, so that none of them mistakes the closed port for a crash. Then closes all channels, ports and threads,
+     * and waits until that is done.
      */
     @Override
     void close();

@@ -24,40 +24,41 @@ import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract of an abstraction's model. Extend it in a test, return the factory and generate payloads. It tests the model's state machine for
- * determinism, snapshots, restores and hostile bytes, and the model for what must outlive an incarnation of its member.
+ * The contract test suite for a model. Extend it, return the factory, and generate payloads. It tests that the state machine is
+ * deterministic, that snapshots can be restored, that invalid snapshots are handled safely, and that the model keeps working when its
+ * member rejoins.
  */
 public abstract class AbstractionContract {
 
     private static final int ENTRIES = 120;
     private static final int FIRST_INDEX = 2;
 
-    /** Makes the machines to be tested. */
+    /** Returns the factory of the model under test. */
     protected abstract ModelFactory factory();
 
     /** Generates the payload of an entry that a member of this model could have submitted. */
     protected abstract ByteBuffer payload(SeededRandom random);
 
-    /** The model's settings. */
+    /** Returns the model's settings. */
     protected Map<String, String> settings() {
         return Map.of();
     }
 
     /**
-     * Registers with the model what its users can register, if that has a visible effect: the listener must be notified of the effects of each entry
-     * that {@link #payload} generates.
+     * Registers a listener with the model, as a user would. The listener must be notified of the effects of each entry that
+     * {@link #payload} generates.
      *
-     * @param api what users hold
-     * @return false if there is nothing to register, as by default
+     * @param api the model's API object
+     * @return false if the model has no listeners, which is the default
      */
     protected boolean register(Object api, Consumer<String> heard) {
         return false;
     }
 
     /**
-     * Makes a request as the model's users do. By default, they have none to make.
+     * Makes a request, as a user would. By default, it makes none and returns empty.
      *
-     * @param api what users hold, after {@link #register}
+     * @param api the model's API object, after {@link #register}
      */
     protected Optional<CompletableFuture<?>> ask(Object api) {
         return Optional.empty();

@@ -7,10 +7,10 @@ import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
 
 /**
- * An entry that a test puts into its own log, in epoch 1.
+ * A log entry that a test creates, in epoch 1.
  *
- * @param from who submitted it
- * @param bytes its payload, from position to limit
+ * @param from the member that submitted it
+ * @param bytes the payload, from position to limit
  */
 public record OrderedEntry(long index, Member from, boolean isLocal, ByteBuffer bytes) implements Entry {
     @Override

@@ -14,8 +14,8 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * The context of a machine under test. Everything that the machine asks for waits in a queue until the test runs it, in any order that the test
- * chooses. Its submissions have no outcome until the incarnation ends, and its answers are dropped, unless a test overrides that. One thread.
+ * The context of a state machine under test. It queues the machine's tasks, and the test runs them in the order that it chooses. By
+ * default, submissions have no outcome until the incarnation ends, and answers to votes are dropped. Not thread-safe.
  */
 public class RecordingContext implements StateMachineContext {
 
@@ -29,12 +29,12 @@ public class RecordingContext implements StateMachineContext {
     private final List<Consumer<Outcome>> readers = new ArrayList<>();
     private boolean over;
 
-    /** Makes the context of a machine in this group. */
+    /** Creates the context of a machine in this group. */
     public RecordingContext(Group group) {
         this.group = group;
     }
 
-    /** Ends the machine's incarnation. From now on the context behaves as the host's does then. */
+    /** Ends the machine's incarnation. From then on, the context rejects submissions and drops tasks as the host's context does. */
     public void end() {
         over = true;
         tasks.clear();
@@ -50,7 +50,7 @@ public class RecordingContext implements StateMachineContext {
         return over;
     }
 
-    /** Runs everything that waits, and what that adds, until nothing is left: the group's thread first, then workers, then callbacks. */
+    /** Runs queued tasks until none is left: first those for the group's thread, then those for workers, then callbacks. */
     public void settle() {
         while (isBusy()) {
             List<Runnable> next = !tasks.isEmpty() ? tasks : !work.isEmpty() ? work : callbacks;
@@ -58,22 +58,22 @@ public class RecordingContext implements StateMachineContext {
         }
     }
 
-    /** True if anything waits. */
+    /** True if any task is queued. */
     public boolean isBusy() {
         return !work.isEmpty() || !tasks.isEmpty() || !callbacks.isEmpty();
     }
 
-    /** What waits for a worker thread: to be run and removed in any order. */
+    /** Returns the tasks for worker threads. The test may run and remove them in any order. */
     public List<Runnable> work() {
         return work;
     }
 
-    /** What waits for the group's thread, in order. */
+    /** Returns the tasks for the group's thread, in order. */
     public List<Runnable> tasks() {
         return tasks;
     }
 
-    /** What waits for the callback thread, in order. */
+    /** Returns the tasks for the callback thread, in order. */
     public List<Runnable> callbacks() {
         return callbacks;
     }
@@ -108,14 +108,14 @@ public class RecordingContext implements StateMachineContext {
     }
 
     /**
-     * A submission to be ordered; by default it never is.
+     * Receives a submission. By default, it is never ordered.
      *
      * @param payload borrowed for the call
-     * @param outcome to be completed when it is
+     * @param outcome the future to complete when the submission is ordered
      */
     protected void order(ByteBuffer payload, CompletableFuture<Outcome> outcome) {}
 
-    /** By default, this member is up to date. */
+    /** By default, acknowledges the read, as if this member were up to date. */
     @Override
     public void readPoint(Consumer<Outcome> then) {
         if (over) {

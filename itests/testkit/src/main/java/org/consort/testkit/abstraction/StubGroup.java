@@ -15,7 +15,7 @@ import org.consort.Registration;
 import org.consort.StackOutcome;
 import org.consort.View;
 
-/** A group for machines under test, in which nothing happens by itself. */
+/** A group for state machines under test. It has no network and produces no events. */
 public final class StubGroup implements Group {
 
     private final Supplier<MemberId> self;
@@ -23,11 +23,11 @@ public final class StubGroup implements Group {
     private final Supplier<Object> api;
 
     /**
-     * Makes a group.
+     * Creates a group.
      *
-     * @param self gives who this node is now
-     * @param view gives the present view
-     * @param api gives what users hold of the one model that the group carries
+     * @param self supplies this node's current identity
+     * @param view supplies the current view
+     * @param api supplies the API object of the group's only model
      */
     public StubGroup(Supplier<MemberId> self, Supplier<View> view, Supplier<Object> api) {
         this.self = self;

@@ -1,6 +1,6 @@
 /**
- * The contract of {@link org.consort.spi.model.StateMachine} as tests: extend
- * {@link org.consort.testkit.abstraction.AbstractionContract}, say which factory and which payloads, and run it with JUnit.
+ * The contract test suite for {@link org.consort.spi.model.StateMachine}. Extend
+ * {@link org.consort.testkit.abstraction.AbstractionContract}, provide the factory and the payloads, and run it with JUnit.
  */
 @Export
 @Version("0.1.0")

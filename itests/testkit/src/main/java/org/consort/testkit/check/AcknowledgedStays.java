@@ -7,8 +7,8 @@ import org.consort.Outcome;
 import org.consort.View;
 
 /**
- * In a group that survives the end of all its processes, no later view stands in the log at or before a submission that was acknowledged earlier. The
- * exception is a group that an operator forced in the meantime, who knew that this may happen.
+ * Checks that a durable group never overwrites an acknowledged submission: no later view has the same or a lower log index. The check does
+ * not apply if an operator has forced the group in the meantime.
  */
 public final class AcknowledgedStays implements Property {
 

@@ -3,8 +3,8 @@ package org.consort.testkit.check;
 import java.util.Optional;
 
 /**
- * Approximate agreement on a number: nobody holds less than the lowest proposal or more than the highest (validity),
- * and in the end all values are within ε of each other. One thread, in the order of time.
+ * Checks approximate agreement on a number. Every value must be between the lowest and the highest proposal (validity), and the final
+ * values must be within ε of each other. Record events in time order, from one thread.
  */
 public final class ApproximateAgreement {
 
@@ -16,35 +16,35 @@ public final class ApproximateAgreement {
     private Optional<String> outside = Optional.empty();
 
     /**
-     * Makes a checker that knows no proposal yet.
+     * Creates a checker.
      *
-     * @param epsilon how far apart members may be in the end
+     * @param epsilon the maximum difference between final values
      */
     public ApproximateAgreement(double epsilon) {
         this.epsilon = epsilon;
     }
 
-    /** A member proposes this. */
+    /** Records a proposal. */
     public void proposed(double value) {
         least = Math.min(least, value);
         most = Math.max(most, value);
     }
 
-    /** A member holds this. */
+    /** Records a member's current value. */
     public void held(String who, double value) {
         if (outside.isEmpty() && !(value >= least && value <= most)) {
             outside = Optional.of(who + " held " + value + ", but the proposals ranged from " + least + " to " + most);
         }
     }
 
-    /** A member holds this in the end. */
+    /** Records a member's final value. */
     public void ended(String who, double value) {
         held(who, value);
         leastEnd = Math.min(leastEnd, value);
         mostEnd = Math.max(mostEnd, value);
     }
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         return mostEnd - leastEnd > epsilon
                 ? Optional.of("the final values range from " + leastEnd + " to " + mostEnd + ", more than " + epsilon

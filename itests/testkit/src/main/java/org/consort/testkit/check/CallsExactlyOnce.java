@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the calls of a replicated service that keeps a list. A call that was acknowledged is in the list once, at the place that its caller was
- * given, whenever anybody reads the list later. A call whose outcome is unknown is there once at most, and a call that was not executed is never
- * there. Everything that is read is a prefix of one list, as long as the service was not founded anew. One thread.
+ * Checks the calls of a replicated service that appends to a list. An acknowledged call must appear exactly once in every later read, at
+ * the position that was returned to its caller. A call with an unknown outcome appears at most once, and a call that was not executed never
+ * appears. All reads must be prefixes of one list, unless the service lost its state and was founded again. Not thread-safe.
  */
 public final class CallsExactlyOnce {
 
     /**
-     * The answer that a caller got.
+     * The result that a caller received.
      *
-     * @param lineage names the founding of the service
-     * @param place 1 for the first
-     * @param as what is there: the call's id, and after an {@code @} what only the object that executed it knew
+     * @param lineage identifies the founding of the service
+     * @param place the position in the list, starting at 1
+     * @param as the list element: the call's ID, then {@code @} and a value that only the executing object knew
      */
     public record Told(String lineage, int place, String as) {}
 
@@ -43,24 +43,24 @@ public final class CallsExactlyOnce {
     private final Map<String, Call> calls = new HashMap<>();
     private final List<Seen> all = new ArrayList<>();
 
-    /** A call begins to add this to the list. */
+    /** Records the start of a call that appends this ID. */
     public void called(String id) {
         calls.put(id, new Call());
     }
 
-    /** It was added, and the caller got this answer. */
+    /** Records that a call succeeded with this result. */
     public void acknowledged(String id, Told told, long now) {
         Call call = end(id, Fate.ACKNOWLEDGED);
         call.told = told;
         call.ended = now;
     }
 
-    /** Its outcome is unknown. */
+    /** Records that the outcome of a call is unknown. */
     public void unknown(String id) {
         end(id, Fate.UNKNOWN);
     }
 
-    /** It was certainly not added. */
+    /** Records that a call was certainly not executed. */
     public void notExecuted(String id) {
         end(id, Fate.NOT_EXECUTED);
     }
@@ -75,15 +75,15 @@ public final class CallsExactlyOnce {
     }
 
     /**
-     * Somebody read the list.
+     * Records a read of the list.
      *
-     * @param called when it was asked for
+     * @param called the time at which the read started
      */
     public void read(String who, String lineage, List<String> list, long called) {
         all.add(new Seen(who, lineage, List.copyOf(list), called, true));
     }
 
-    /** A member's copy, which may be behind. */
+    /** Records a member's local copy, which may lag behind. */
     public void holds(String who, String lineage, List<String> list) {
         all.add(new Seen(who, lineage, List.copyOf(list), 0, false));
     }
@@ -113,7 +113,7 @@ public final class CallsExactlyOnce {
         return longest;
     }
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         Map<String, List<String>> truth = longest();
         return prefixes(truth)

@@ -4,32 +4,32 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
 
-/** Something that happened at one process. The order of events in a history is that of virtual time. */
+/** An event at one process. A history is ordered by virtual time. */
 public sealed interface Event {
 
     /** The process: one incarnation of a node. */
     MemberId at();
 
-    /** The application handed a submission over. */
+    /** The application submitted a message. */
     record Submitted(MemberId at, SubmissionTag tag) implements Event {}
 
     /**
-     * The process took over a state, as a founder or by state transfer.
+     * The process adopted a state, as a founder or by state transfer.
      *
-     * @param lastIndex index of the last item that the state has
+     * @param lastIndex index of the last entry that the state contains
      * @param state digest of the state
      */
     record Adopted(MemberId at, long lastIndex, long state) implements Event {}
 
-    /** The process began with this view, which its state has already. */
+    /** The process started in this view, which its state already contains. */
     record Began(MemberId at, View view) implements Event {}
 
     /**
      * A submission was delivered.
      *
-     * @param index first index it takes; for levels outside the log, the last one delivered
-     * @param entries how many consecutive indexes it takes
-     * @param state digest of the state with it
+     * @param index its first log index; for levels outside the log, the last index delivered
+     * @param entries the number of consecutive indexes that it occupies
+     * @param state digest of the state after the delivery
      */
     record Delivered(MemberId at, SubmissionTag tag, long index, int entries, long epoch, long state)
             implements Event {}
@@ -40,7 +40,7 @@ public sealed interface Event {
     /** The process was asked to leave the group, and needs no quorum from here on. */
     record Leaving(MemberId at) implements Event {}
 
-    /** The process takes no part in the group any more, unless it adopts a state again. */
+    /** The process stopped taking part in the group. It can return by adopting a state. */
     record Stopped(MemberId at) implements Event {}
 
     /** The process stopped permanently. */
@@ -49,33 +49,33 @@ public sealed interface Event {
     /** The application got the outcome of a submission. */
     record Settled(MemberId at, SubmissionTag tag, Outcome outcome) implements Event {}
 
-    /** The process wants to read everything that the group has acknowledged so far, at any member. */
+    /** The process requested a linearizable read. */
     record Asked(MemberId at, long token) implements Event {}
 
     /**
-     * The process may read.
+     * A linearizable read was granted.
      *
-     * @param index the last one that it has, according to the answer
+     * @param index the last index that the process has, according to the answer
      */
     record Read(MemberId at, long token, long index) implements Event {}
 
-    /** The process got the answer that it can't read. */
+    /** A linearizable read was rejected. */
     record Unread(MemberId at, long token) implements Event {}
 
     /**
      * The state of a process when all faults had ended and the group had had time to recover.
      *
-     * @param how a description for people
+     * @param how a human-readable description
      */
     record Stood(MemberId at, Rest rest, String how) implements Event {}
 
-    /** Whether a process came to rest. */
+    /** The state of a process at the end of a run. */
     enum Rest {
-        /** In one view with all live members, and everything that it submitted was delivered. */
+        /** The process is in one view with all live members, and all its submissions were delivered. */
         SETTLED,
         /** The policy does not allow the remaining members to continue, or no member is left. */
         BLOCKED,
-        /** Not where it should be. */
+        /** The process has neither settled nor blocked for a valid reason. */
         RESTLESS
     }
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * An average has all the mass, and no other: in the end it is exactly the mean of the last proposal of each member of the view, each counted once. A
- * proposal that differs from the one before by no more than the agreement's ε does not count. One thread.
+ * Checks that an average ends as exactly the mean of the last proposals of the view's members, each counted once. A proposal is ignored if
+ * it differs from the previous one by no more than the agreement's ε. Not thread-safe.
  */
 public final class ExactMean {
 
@@ -16,17 +16,17 @@ public final class ExactMean {
 
     private final Map<String, Double> masses = new TreeMap<>();
 
-    /** A member proposes this in place of what it proposed before. */
+    /** Records a proposal, which replaces the member's previous one. */
     public void proposed(String member, double value) {
         masses.put(member, value);
     }
 
-    /** A member has left the view. */
+    /** Records that a member has left the view. */
     public void left(String member) {
         masses.remove(member);
     }
 
-    /** Says what is wrong with what a member holds in the end, or nothing if it is right. */
+    /** Checks a member's final value. Returns the violation, or empty if there is none. */
     public Optional<String> violation(String who, double held) {
         BigDecimal sum = masses.values().stream().map(BigDecimal::new).reduce(BigDecimal.ZERO, BigDecimal::add);
         double mean = masses.isEmpty()

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.MemberId;
 
-/** Epochs never go back, and a submission is in the log in one epoch only, the same one everywhere. */
+/** Checks that epochs never decrease, and that each submission is in the log in only one epoch, the same at all members. */
 public final class ExactlyOnceAcrossEpochs implements Property {
 
     @Override

@@ -10,8 +10,8 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 
 /**
- * Each process delivers what an origin submitted at one level in the order of submission, and in the log nothing is left out
- * but what was rejected.
+ * Checks that each process delivers the submissions of one sender and level in the order of submission. Only rejected submissions may be
+ * missing from the log.
  */
 public final class FifoPerSender implements Property {
 

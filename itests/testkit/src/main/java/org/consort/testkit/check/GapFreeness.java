@@ -9,8 +9,8 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 
 /**
- * Each process takes the items of the log one by one. Where the recorder sees all items, their indexes are
- * consecutive; elsewhere they grow, and no process skips what another one of its line delivered.
+ * Checks that each process delivers the log without gaps. If all entries are recorded, indexes must be consecutive. Otherwise they must
+ * increase, and no process may skip an entry that another process on its line delivered.
  */
 public final class GapFreeness implements Property {
 

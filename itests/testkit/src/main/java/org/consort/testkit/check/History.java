@@ -10,21 +10,21 @@ import java.util.Optional;
 import java.util.Set;
 import org.consort.MemberId;
 
-/** What happened in a run, in the order of virtual time: what properties are checked on. */
+/** The events of a run, ordered by virtual time. Properties are checked against a history. */
 public final class History {
 
     /**
      * What the run allows.
      *
-     * @param consecutive true if every item of the log was recorded, so that indexes have no gap; false if the log has
-     *     entries that the recorder does not see
+     * @param consecutive true if every entry of the log was recorded, so that indexes have no gap; false if the log has entries that the
+     *     recorder does not see
      * @param divergent true if two lines may continue side by side: last-survivor policy under a partition
-     * @param durable true if the group outlives all its processes, so that nothing is ever forgotten
+     * @param durable true if the group keeps its log on disk
      * @param everyMemberVotes true if each member of a view has a vote on the next one; false if the protocol chooses the voters
      */
     public record Rules(boolean consecutive, boolean divergent, boolean durable, boolean everyMemberVotes) {
 
-        /** Rules of a group without logs on disk, whose voters are not known. */
+        /** Creates the rules for a group that is not durable and whose voters are unknown. */
         public Rules(boolean consecutive, boolean divergent) {
             this(consecutive, divergent, false, false);
         }
@@ -48,7 +48,10 @@ public final class History {
         return rules;
     }
 
-    /** True if two lines may differ: the rules allow it, or the group continued with what was left of its state, which {@link RemainingCopiesContinue} checks. */
+    /**
+     * True if two lines may differ: the rules allow it, or the group continued from the remaining copies of its state, which
+     * {@link RemainingCopiesContinue} checks.
+     */
     public boolean isDivergent() {
         return rules.divergent() || lines.size() > 1;
     }
@@ -70,8 +73,9 @@ public final class History {
     }
 
     /**
-     * What happened before the group continued on a new line, if it did. Two lines may not differ in it, unless the rules allow that. The member that
-     * continues first delivers what it had accepted. That belongs to the new line and happens in one step, so no other process has an event in between.
+     * Returns the history up to the point at which the group continued on a new line, or empty if it never did. In that part, processes
+     * must not diverge unless the rules allow it. The first member to continue delivers the entries that it had accepted. These deliveries
+     * belong to the new line, and no event of another process comes between them.
      */
     Optional<History> beforeNewLine() {
         if (newLineAt < 0 || rules.divergent()) {
@@ -98,7 +102,7 @@ public final class History {
         return found;
     }
 
-    /** Processes that did something and have not ended. */
+    /** The processes that have at least one event and have not ended. */
     public Set<MemberId> alive() {
         Set<MemberId> alive = new LinkedHashSet<>();
         events.forEach(event -> alive.add(event.at()));
@@ -106,7 +110,7 @@ public final class History {
         return alive;
     }
 
-    /** What each process delivered, cut at its views. */
+    /** The deliveries of each process, split at its views. */
     public List<ViewSegment> segments() {
         if (cutFrom != events.size()) {
             segments = cut();

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What members learn by lattice agreement forms a chain: of any two learned values, one contains the other, no matter who learned them and when
- * (comparability; Faleiro et al. 2012). And nothing is learned that nobody had proposed before. Values are names with numbers, of which the greater
- * contains the less. One thread, in the order of time.
+ * Checks lattice agreement (Faleiro et al. 2012). Of any two learned values, one must contain the other (comparability). A learned value
+ * may contain only what was proposed before (validity). Values are maps from names to numbers, and a greater number contains a smaller one.
+ * Record events in time order, from one thread.
  */
 public final class LatticeAgreement {
 
@@ -24,12 +24,12 @@ public final class LatticeAgreement {
     private final Set<Map<String, Long>> learned = new LinkedHashSet<>();
     private Optional<String> invented = Optional.empty();
 
-    /** A member proposes this. */
+    /** Records a proposal. */
     public void proposed(Map<String, Long> value) {
         value.forEach((name, number) -> proposed.merge(name, number, Math::max));
     }
 
-    /** A member learns this. */
+    /** Records a value that a member has learned. */
     public void learned(String who, Map<String, Long> value) {
         if (invented.isEmpty() && !contains(proposed, value)) {
             invented = Optional.of(who + " learned " + value + ", but the proposals were only " + proposed);
@@ -53,7 +53,7 @@ public final class LatticeAgreement {
         return numbers.stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         // If a value contains another, it has more names, or the same with greater numbers: so neighbours suffice.
         List<Map<String, Long>> chain = new ArrayList<>(learned);

@@ -9,8 +9,8 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 
 /**
- * A member that may read has delivered everything that any member had delivered, and so may have acknowledged, when the read was requested: reads and
- * writes are in real-time order.
+ * Checks that reads respect real-time order. When a read is granted, the member must have delivered everything that any member had
+ * delivered when the read was requested.
  */
 public final class Linearizability implements Property {
 

@@ -3,8 +3,8 @@ package org.consort.testkit.check;
 import java.util.Optional;
 
 /**
- * When faults have ended, all live members form one view that has all of them, and what they submitted is delivered; or
- * they are blocked where the policy demands it.
+ * Checks that the group recovers after the last fault. All live members must form one view and deliver their submissions, unless the policy
+ * requires them to block.
  */
 public final class Liveness implements Property {
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * While an exclusive lock is granted, only its holder writes what it protects, however long the holder slept in between: no write stands in the log
- * behind the grant of a later token than its own. One thread.
+ * Checks fencing: only the current holder of an exclusive lock writes to what the lock protects, however long a previous holder was paused.
+ * No write may follow the grant of a later token in the log. Not thread-safe.
  */
 public final class LockSafety {
 
@@ -20,7 +20,7 @@ public final class LockSafety {
     private final List<Write> writes = new ArrayList<>();
 
     /**
-     * A lock was granted.
+     * Records that a lock was granted.
      *
      * @param token index of the entry that granted it
      */
@@ -29,10 +29,10 @@ public final class LockSafety {
     }
 
     /**
-     * A write under a lock was done.
+     * Records a successful write under a lock.
      *
-     * @param token of its grant
-     * @param index of its entry
+     * @param token the fencing token of the lock
+     * @param index the log index of the write
      */
     public void wrote(String what, long token, long index) {
         writes.add(new Write(what, token, index));
@@ -43,7 +43,7 @@ public final class LockSafety {
         return writes.size();
     }
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         for (Write write : writes) {
             Long latest = grants.getOrDefault(write.what(), new TreeSet<>()).lower(write.index());

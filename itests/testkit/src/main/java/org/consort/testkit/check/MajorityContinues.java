@@ -10,9 +10,9 @@ import org.consort.View;
 import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
- * Under the majority policy, the members that continue from a view to the next one outnumber those that are alive and left out, and
- * newcomers do not outnumber them. So the group never depends on a few copies of its state while others are alive, and what was acknowledged
- * survives the death of a minority. Holds for protocols in which every member votes.
+ * Checks each view change under the majority policy. The members that stay must outnumber the live members that are excluded, and joiners
+ * must not outnumber them. The group therefore never depends on a few copies of its state while other copies exist, and acknowledged
+ * submissions survive the death of a minority. Applies to protocols in which every member votes.
  */
 public final class MajorityContinues implements Property {
 

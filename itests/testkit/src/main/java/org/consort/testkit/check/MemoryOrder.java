@@ -10,24 +10,24 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Shared memory has one order of entries, which every member follows. A plain read sees whole entries and never goes back (sequential consistency,
- * except that a session sees its own writes early); an operation that is an entry sees all before it; ordered operations are linearizable. Each cell
- * holds 0 at first, and no value is written to it twice.
+ * Checks that all members see the writes to shared memory in one order. A plain read sees whole entries and never returns to an older
+ * state. This is sequential consistency, except that a session sees its own writes early. An operation in the log sees all earlier entries,
+ * and ordered operations are linearizable. Each cell starts at 0, and the test must not write the same value to it twice.
  *
- * <p>Feed it in the order of time, with one clock for all. One thread.
+ * <p>Record events in time order, with one shared clock, from one thread.
  */
 public final class MemoryOrder {
 
     /**
-     * An ordered operation that was done.
+     * A completed ordered operation.
      *
-     * @param what a description for people
-     * @param called when, by a clock that all share
-     * @param told when it was answered
-     * @param index of its entry; of one that only reads, the last entry that it saw
-     * @param entry whether it is an entry of the log, and so saw only what stands before it
-     * @param reads what it read, by cell
-     * @param writes what it wrote, by cell: these cells, and no other of those that it read
+     * @param what a human-readable description
+     * @param called the time of the call, on the shared clock
+     * @param told the time of the response
+     * @param index the index of its entry; for a read, the last entry that it saw
+     * @param entry true if it is a log entry, and therefore saw only earlier entries
+     * @param reads the values that it read, by cell
+     * @param writes all values that it wrote, by cell
      */
     public record Operation(
             String what,
@@ -46,7 +46,7 @@ public final class MemoryOrder {
     private final Map<String, NavigableMap<Long, Long>> truth = new TreeMap<>();
     private Optional<String> conflict = Optional.empty();
 
-    /** An entry wrote this, according to a watch or to an answer. */
+    /** Records the writes of an entry, as reported by a watch or a response. */
     public void wrote(long index, Map<String, Long> cells) {
         cells.forEach((cell, value) -> {
             Long other = versions(cell).putIfAbsent(index, value);
@@ -56,22 +56,22 @@ public final class MemoryOrder {
         });
     }
 
-    /** An ordered operation was done. */
+    /** Records a completed ordered operation. */
     public void ordered(Operation operation) {
         operations.add(operation);
         wrote(operation.index(), operation.writes());
     }
 
     /**
-     * A session read its member's replica.
+     * Records a session's read of its member's replica.
      *
-     * @param own what the session itself has written there without an answer yet: it sees that, or what came behind it
+     * @param own the session's own unacknowledged write to the cell. The read must see that value or a later one
      */
     public void read(String session, String cell, long value, Optional<Long> own) {
         steps.add(new Step(session, cell, value, own, 0));
     }
 
-    /** A session learned that its member has seen an entry. */
+    /** Records that a session knows that its member has applied an entry. */
     public void told(String session, long index) {
         steps.add(new Step(session, "", 0, Optional.empty(), index));
     }
@@ -81,7 +81,7 @@ public final class MemoryOrder {
         return operations.size() + steps.size();
     }
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         return conflict.or(() -> operations.stream()
                         .map(this::misread)

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Whatever is delivered was submitted before, by the member it is said to be from. */
+/** Checks that every delivered message was submitted earlier by its stated sender. */
 public final class NoCreation implements Property {
 
     @Override

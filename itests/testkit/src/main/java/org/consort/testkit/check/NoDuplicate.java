@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consort.MemberId;
 
-/** No process delivers a submission twice, unless it took over another state in between. */
+/** Checks that no process delivers a submission twice, unless it adopted another state in between. */
 public final class NoDuplicate implements Property {
 
     @Override

@@ -7,7 +7,10 @@ import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.Receipt;
 
-/** What is acknowledged is in the log at that receipt; what is rejected never is; nothing is settled twice. */
+/**
+ * Checks that outcomes are accurate. An acknowledged submission is in the log at its receipt, a rejected one is never in the log, and no
+ * submission has two outcomes.
+ */
 public final class OutcomeTruth implements Property {
 
     @Override

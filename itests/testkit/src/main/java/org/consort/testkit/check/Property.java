@@ -3,13 +3,13 @@ package org.consort.testkit.check;
 import java.util.List;
 import java.util.Optional;
 
-/** Something that must hold of every history. */
+/** An invariant that every history must satisfy. */
 public interface Property {
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     Optional<String> violation(History history);
 
-    /** All properties of a history, the most telling first. */
+    /** Returns all properties. Those whose violations are easiest to diagnose come first. */
     static List<Property> all() {
         return List.of(
                 new NoCreation(),
@@ -32,7 +32,10 @@ public interface Property {
                 new Liveness());
     }
 
-    /** The first violation of any of them, with the property's name before it. What came before a new line is checked by itself as well. */
+    /**
+     * Returns the first violation of any property, prefixed with the property's name. The history before a new line is also checked
+     * separately.
+     */
     static Optional<String> firstViolation(History history) {
         Optional<String> before = history.beforeNewLine().flatMap(Property::firstViolation);
         return before.isPresent() ? before : violationOf(history);

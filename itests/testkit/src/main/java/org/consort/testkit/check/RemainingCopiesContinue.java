@@ -10,12 +10,12 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * A blocked group continues by itself on a new line only if at least half of its last view has ended, and nobody alive is in a later view than the
- * member that continues. Only then may it differ from what the dead had delivered.
+ * Checks when a blocked group may start a new line without an operator. At least half of its last view must have ended, and no live member
+ * may be in a later view than the member that continues. Only then may the new line differ from what the dead members delivered.
  *
- * <p>If fewer have ended, nothing that anybody has delivered may be lost. A protocol that changes its voters in two steps can get stuck although a majority is
- * alive: the next voters had not confirmed the first step when some of them died. All who are alive take part then, and one of them has everything that a
- * majority had.
+ * <p>If fewer members have ended, no delivered entry may be lost. This case arises when a protocol changes its voters in two steps, and
+ * some new voters die before they confirm the first step. The protocol is then stuck although a majority is alive. All live members take
+ * part in the recovery, and one of them has every entry that a majority had.
  */
 public final class RemainingCopiesContinue implements Property {
 

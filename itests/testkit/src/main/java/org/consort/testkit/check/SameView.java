@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.testkit.check.ViewSegment.ViewId;
 
-/** A reliable or atomic submission is delivered in the same view at every process that delivers it. */
+/** Checks that a reliable or atomic submission is delivered in the same view at every process that delivers it. */
 public final class SameView implements Property {
 
     @Override

@@ -2,7 +2,7 @@ package org.consort.testkit.check;
 
 import java.util.Optional;
 
-/** A process installs only views that it is in, and submits only while it is. */
+/** Checks that a process installs only views that contain it, and submits only while it is a member. */
 public final class SelfInclusion implements Property {
 
     @Override

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consort.Receipt;
 
-/** What is decided at one place of the log is the same for every member that learns of it. One thread. */
+/** Checks that all members learn the same decision for the same log position. Not thread-safe. */
 public final class SettledValuesAgree {
 
     private final Map<String, Map<Receipt, Object>> settled = new HashMap<>();
@@ -13,10 +13,10 @@ public final class SettledValuesAgree {
     private int size;
 
     /**
-     * A member learns that something was decided.
+     * Records that a member learned of a decision.
      *
-     * @param what about, in which group
-     * @param receipt where
+     * @param what the subject of the decision, including its group
+     * @param receipt the log position of the decision
      */
     public void heard(String who, String what, Receipt receipt, Object value) {
         size++;
@@ -32,7 +32,7 @@ public final class SettledValuesAgree {
         return size;
     }
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         return violation;
     }

@@ -10,31 +10,32 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Transactions over several keys seem to happen one after the other, each between its call and its reply. A reply gives the operation's place in the
- * log, and so the order: it only has to be verified. Each operation has read what those before it have written, and one that was answered before
- * another was called stands before it. The outcome of an operation without a reply follows from those that read what it wrote.
+ * Checks that transactions appear to run one at a time, each between its call and its response. A response contains the operation's log
+ * position, so the checker only has to verify that order. Each operation must read what earlier operations wrote. An operation that
+ * completed before another one started must precede it. If an operation has no response, its outcome is inferred from the operations that
+ * read its writes.
  *
- * <p>Feed it in the order of time, with one clock for all. One thread.
+ * <p>Record events in time order, with one shared clock, from one thread.
  */
 public final class StrictSerializability {
 
     /**
      * A row that was read.
      *
-     * @param revision of the write that made it; 0 if there is none
+     * @param revision the revision of the last write to the row; 0 if the row does not exist
      */
     public record Access(String key, long revision, String value) {}
 
     /**
-     * An operation that was done.
+     * A completed operation.
      *
-     * @param what a description for people
-     * @param called when, by a clock that all share
-     * @param told when it was answered
-     * @param index of its entry; of one that only reads, the last entry that it saw
-     * @param entry whether it is an entry of the log, and so saw only what stands before it
-     * @param reads what it read
-     * @param writes what it wrote, by key
+     * @param what a human-readable description
+     * @param called the time of the call, on the shared clock
+     * @param told the time of the response
+     * @param index the index of its entry; for a read, the last entry that it saw
+     * @param entry true if it is a log entry, and therefore saw only earlier entries
+     * @param reads the rows that it read
+     * @param writes the values that it wrote, by key
      */
     public record Operation(
             String what,
@@ -48,17 +49,17 @@ public final class StrictSerializability {
     private final List<Operation> operations = new ArrayList<>();
     private final Map<String, NavigableMap<Long, String>> versions = new HashMap<>();
 
-    /** Adds an operation that was done. */
+    /** Records a completed operation. */
     public void add(Operation operation) {
         operations.add(operation);
     }
 
-    /** How many there are. */
+    /** The number of recorded operations. */
     public int size() {
         return operations.size();
     }
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         for (Operation operation : operations) {
             Optional<String> wrong = learn(operation);

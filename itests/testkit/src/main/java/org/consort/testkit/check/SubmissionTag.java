@@ -4,11 +4,11 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 
 /**
- * Names one submission of a run.
+ * Identifies one submission of a run.
  *
- * @param origin who submitted it
- * @param level the promise asked for
- * @param number 1 for the origin's first submission at this level, one more for each next
+ * @param origin the member that submitted it
+ * @param level the delivery level
+ * @param number the sequence number among the origin's submissions at this level, starting at 1
  */
 public record SubmissionTag(MemberId origin, Delivery level, long number) {
 

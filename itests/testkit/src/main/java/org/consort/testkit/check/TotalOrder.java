@@ -8,9 +8,9 @@ import org.consort.View;
 import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
- * Any two processes that have an index of the log have the same item there: the same submission, or the same view.
+ * Checks that all processes have the same submission or view at each log index.
  *
- * <p>Where two lines may diverge, only processes that went the same way from one view to the next are compared.
+ * <p>If lines may diverge, only processes that moved between the same two views are compared.
  */
 public final class TotalOrder implements Property {
 

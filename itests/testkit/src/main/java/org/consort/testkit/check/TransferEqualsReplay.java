@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.consort.Delivery;
 
-/** The state at an index is the same whether a process applied the log up to there or got it by state transfer. */
+/** Checks that the state at an index is the same whether a process applied the log or received the state by state transfer. */
 public final class TransferEqualsReplay implements Property {
 
     @Override

@@ -11,9 +11,9 @@ import org.consort.MemberId;
 import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
- * What any member delivered in a view at level atomic, even one that crashed right afterwards, was delivered before the
- * next view by every member that continues to it. At level reliable, the same holds for what any member of the next
- * view delivered. When the run has settled, it holds for every live member of the last view, too.
+ * Checks uniform delivery. If any member delivers an atomic message in a view, every member of the next view must deliver it before that
+ * view. This applies even if the first member crashes immediately afterwards. A reliable message has the same guarantee if a member of the
+ * next view delivered it. At the end of a run, the guarantee also covers every live member of the last view.
  */
 public final class Uniformity implements Property {
 

@@ -16,26 +16,26 @@ import org.consort.View;
 public record ViewSegment(
         MemberId at, Optional<View> view, List<Event.Delivered> deliveries, Optional<View> next, boolean ended) {
 
-    /** Names a view among all that were ever installed. */
+    /** Identifies a view among all views of a run. */
     public record ViewId(long line, long number) {
 
-        /** The name of a view. */
+        /** Returns the ID of a view. */
         public static ViewId of(View view) {
             return new ViewId(view.line(), view.number());
         }
     }
 
-    /** The name of the view. */
+    /** The ID of the view. */
     public Optional<ViewId> id() {
         return view.map(ViewId::of);
     }
 
-    /** The name of the view after it. */
+    /** The ID of the next view. */
     public Optional<ViewId> nextId() {
         return next.map(ViewId::of);
     }
 
-    /** The deliveries that stand in the log. */
+    /** The deliveries that are in the log. */
     public List<Event.Delivered> atomic() {
         return deliveries.stream()
                 .filter(d -> d.tag().level() == Delivery.ATOMIC)

@@ -6,10 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** All listeners that watch the same are notified of the same, in one order, and miss nothing unless they are notified of the gap. One thread. */
+/**
+ * Checks that all listeners of the same range receive the same events in the same order. A listener may miss events only if it is notified
+ * of the gap. Not thread-safe.
+ */
 public final class WatchCompleteness {
 
-    /** What one listener was notified of. */
+    /** The notifications of one listener. */
     public static final class Listener {
         private final String name;
         private final List<Heard> all = new ArrayList<>();
@@ -18,12 +21,12 @@ public final class WatchCompleteness {
             this.name = name;
         }
 
-        /** It was notified of a write. */
+        /** Records a notification of a write. */
         public void changed(long revision, String what) {
             all.add(new Heard(revision, revision, what));
         }
 
-        /** It was notified that it missed what is after one revision, up to another. */
+        /** Records a notification that the listener missed the revisions after {@code after}, up to and including {@code to}. */
         public void compacted(long after, long to) {
             all.add(new Heard(after + 1, to, ""));
         }
@@ -35,14 +38,14 @@ public final class WatchCompleteness {
     private final List<Listener> listeners = new ArrayList<>();
     private final Map<Long, String> truth = new TreeMap<>();
 
-    /** Another listener, which is notified from its first call on. */
+    /** Adds a listener. It is checked from its first notification on. */
     public Listener listener(String name) {
         Listener listener = new Listener(name);
         listeners.add(listener);
         return listener;
     }
 
-    /** A write was acknowledged. Perhaps no listener was notified of it. */
+    /** Records an acknowledged write, whether or not a listener was notified of it. */
     public void wrote(long revision, String what) {
         truth.put(revision, what);
     }
@@ -52,7 +55,7 @@ public final class WatchCompleteness {
         return listeners.stream().mapToInt(listener -> listener.all.size()).sum();
     }
 
-    /** Says what is wrong, or nothing if it holds. */
+    /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
         for (Listener listener : listeners) {
             for (Heard heard : listener.all) {

@@ -1,7 +1,7 @@
 /**
- * What must hold of every run: one property per class, over a recorded history.
+ * The invariants that every run must satisfy. Each class checks one property of a recorded history.
  *
- * <p>Read {@link org.consort.testkit.check.History} first.
+ * <p>Start with {@link org.consort.testkit.check.History}.
  */
 @Export
 @Version("0.1.0")

@@ -22,24 +22,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The contract of a protocol: extend it in a test, return the factory, and every clause of
- * {@link org.consort.spi.protocol.Protocol} is tried by example, by fixed and fresh seeds, and at every crash point of a view
- * change.
+ * The contract test suite for a protocol. Extend it and return the factory. It tests every guarantee of
+ * {@link org.consort.spi.protocol.Protocol} with examples, with fixed and random seeds, and with a crash at every step of a view change.
  *
- * <p>System properties: {@code consort.seeds} fixed seeds (300), {@code consort.fresh} fresh seeds (100),
- * {@code consort.seed} the one to replay, {@code golden.update=true} to write transcripts anew.
+ * <p>System properties: {@code consort.seeds} is the number of fixed seeds (300), {@code consort.fresh} the number of random seeds (100),
+ * and {@code consort.seed} one seed to replay. {@code golden.update=true} rewrites the transcripts.
  */
 public abstract class ProtocolContract extends MembershipClauses {
 
     private static final int CHUNK = 50;
 
-    /** Where the transcripts are; in the module's own test resources. */
+    /** Returns the folder with the transcripts, in the module's test resources. */
     protected java.nio.file.Path goldenFolder() {
         return java.nio.file.Path.of(
                 "src", "test", "resources", "golden", factory().type());
     }
 
-    /** The schedule of a seed with settings for this protocol. */
+    /** Returns the schedule for a seed, with the settings for this protocol. */
     protected Schedule schedule(long seed) {
         Schedule drawn = RandomSchedules.of(seed);
         Schedule schedule = policies().contains(drawn.policy()) ? drawn : drawn.policy(View.Policy.MAJORITY);

@@ -4,8 +4,9 @@ import java.util.List;
 import org.consort.View;
 
 /**
- * Members continue down to the last one if they were in contact with every dead member until it died. They may stall under a static policy, when too
- * few of the configured nodes are left; under a majority policy, when all were out of contact with what may have been a majority when it died.
+ * Requires a group to continue down to its last member, if the survivors were in contact with each dead member until it died. Under the
+ * static policy, they may stall if too few of the configured nodes are left. Under the majority policy, they may stall if they had lost
+ * contact with dead members that could have formed a majority.
  */
 public final class ByContact implements SurvivalPolicy {
 

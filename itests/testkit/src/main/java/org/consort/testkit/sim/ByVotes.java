@@ -6,12 +6,14 @@ import java.util.Map;
 import org.consort.View;
 
 /**
- * Members continue while a quorum of the voters is alive: more than half of them; or half, if every death can be proven, but not under a static
- * policy. The member whose log is longest names the voters, in statistics: {@code TYPE.voters}, identities separated by commas, of a joint
- * configuration both halves separated by a bar; and {@code TYPE.last}, the end of its log as {@code term.position}.
+ * Requires a group to continue while a quorum of its voters is alive. A quorum is more than half of the voters. Exactly half is enough if
+ * every death can be proven and the policy is not static.
  *
- * @param type of the protocol
- * @param isProven that every death can be proven when the faults have ended
+ * <p>The voters are read from the statistics of the member with the longest log. {@code TYPE.voters} lists their identities, separated by
+ * commas; a bar separates the two halves of a joint configuration. {@code TYPE.last} is the end of the log, as {@code term.position}.
+ *
+ * @param type the protocol's type
+ * @param isProven true if every death can be proven after the last fault
  */
 public record ByVotes(String type, boolean isProven) implements SurvivalPolicy {
 

@@ -30,8 +30,8 @@ import org.consort.testkit.check.History;
 import org.consort.testkit.check.Property;
 
 /**
- * Runs whole nodes, the real host with a real protocol and real models, through one schedule, over a simulated network and in
- * virtual time, and checks every property. The same schedule gives the same run.
+ * Simulates complete nodes through one schedule, and checks every property. The host, the protocol and the models are real; the network and
+ * the clock are simulated. The same schedule always gives the same run.
  */
 public final class ClusterSim {
 
@@ -43,7 +43,7 @@ public final class ClusterSim {
     private static final int TRACE_LINES = Integer.getInteger("consort.trace", 120);
     static final int MOST_NODES = 9;
 
-    /** Whom the nodes list as seeds. */
+    /** The seeds that each node is configured with. */
     public enum SeedLists {
         /** All nodes, in the same order. */
         COMPLETE,
@@ -54,14 +54,14 @@ public final class ClusterSim {
     }
 
     /**
-     * What the nodes are built of.
+     * The configuration of the nodes.
      *
-     * @param protocols all that a node has; the group is founded with the first
-     * @param settings of the group, beside those that a schedule gives
-     * @param survival what the protocol promises to survive, if views alone don't show that
-     * @param durable true if the group outlives all its processes
-     * @param transports names of those that a node has; the group begins on the first, {@code sim}
-     * @param seeds whom each node lists
+     * @param protocols the protocols of each node; the group is founded with the first
+     * @param settings the group's settings, in addition to those of the schedule
+     * @param survival the failures that the protocol must survive, if the views alone don't determine them
+     * @param durable true if the group keeps its log on disk
+     * @param transports the names of each node's transports; the group starts on the first, {@code sim}
+     * @param seeds the seeds of each node
      */
     public record Plan(
             List<ProtocolFactory> protocols,
@@ -80,7 +80,7 @@ public final class ClusterSim {
             transports = List.copyOf(transports);
         }
 
-        /** Nodes with one transport. */
+        /** Creates a plan with one transport. */
         public Plan(
                 List<ProtocolFactory> protocols,
                 Collection<ModelFactory> abstractions,
@@ -90,32 +90,32 @@ public final class ClusterSim {
             this(protocols, abstractions, settings, survival, durable, List.of(SimTransport.TYPE), SeedLists.COMPLETE);
         }
 
-        /** The same nodes with a transport more, to which a group can be moved. */
+        /** Returns a copy with an additional transport, to which the group can move. */
         public Plan alsoOver(String transport) {
             List<String> more = new ArrayList<>(transports);
             more.add(transport);
             return new Plan(protocols, abstractions, settings, survival, durable, more, seeds);
         }
 
-        /** The same nodes with other seed lists. */
+        /** Returns a copy with other seed lists. */
         public Plan with(SeedLists lists) {
             return new Plan(protocols, abstractions, settings, survival, durable, transports, lists);
         }
 
-        /** The same nodes with these settings more. */
+        /** Returns a copy with these additional settings. */
         public Plan with(Map<String, String> more) {
             Map<String, String> all = new HashMap<>(settings);
             all.putAll(more);
             return new Plan(protocols, abstractions, all, survival, durable, transports, seeds);
         }
 
-        /** Nodes of a group that continues down to the last member whose death is known. */
+        /** Creates a plan for a group that continues down to its last member, if the deaths of the others are known. */
         public Plan(
                 List<ProtocolFactory> protocols, Collection<ModelFactory> abstractions, Map<String, String> settings) {
             this(protocols, abstractions, settings, Optional.empty());
         }
 
-        /** Nodes of a group without logs on disk. */
+        /** Creates a plan for a group that is not durable. */
         public Plan(
                 List<ProtocolFactory> protocols,
                 Collection<ModelFactory> abstractions,
@@ -124,7 +124,7 @@ public final class ClusterSim {
             this(protocols, abstractions, settings, survival, false);
         }
 
-        /** Such nodes with one protocol. */
+        /** Creates a plan for a group with one protocol that is not durable. */
         public Plan(ProtocolFactory protocol, Collection<ModelFactory> abstractions, Map<String, String> settings) {
             this(List.of(protocol), abstractions, settings);
         }

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * Enumerates crashes: counts what each member sends while a view changes, then gives one schedule for each of those sends, in which that member dies
- * right before or right after it; and schedules in which two members die like this.
+ * Enumerates the crash points of a view change. It counts the frames that each member sends, and generates schedules in which one or two
+ * members die immediately before or after a send.
  */
 public final class CrashPoints {
 
@@ -17,9 +17,9 @@ public final class CrashPoints {
     private final long windowMillis;
 
     /**
-     * Looks at the sends of a schedule in a window of time.
+     * Counts the sends of a schedule within a time window.
      *
-     * @param base has the fault that starts the view change, at the beginning of the window
+     * @param base a schedule whose fault starts a view change at the beginning of the window
      */
     public CrashPoints(ProtocolFactory factory, Schedule base, long fromMillis, long windowMillis) {
         this.factory = factory;

@@ -3,7 +3,7 @@ package org.consort.testkit.sim;
 import java.util.Set;
 import org.consort.ProtocolStack;
 
-/** Something that goes wrong, or that somebody wants, at a time of a run. Processes go by the names of their nodes. */
+/** A failure or an operator's action during a run. Processes are identified by their node names. */
 public sealed interface Fault {
 
     /**
@@ -15,24 +15,25 @@ public sealed interface Fault {
     record Crash(String who, boolean evident, long restartMillis) implements Fault {}
 
     /**
-     * A process dies, whoever else is left: the group's state may be lost, but no old state may take its place. Bare machines ignore it.
+     * A process dies, even if it has the last copy of the state. The group's state may be lost, but an older state must not replace it.
+     * Bare machines ignore it.
      *
-     * @param power true if its machine loses its power, false if only the process is killed
-     * @param disk what becomes of its disk meanwhile: {@link DiskFate#KEPT} or {@link DiskFate#EMPTIED}
-     * @param restartMillis when the node starts again
+     * @param power true if the machine loses power, false if only the process is killed
+     * @param disk what happens to its disk: {@link DiskFate#KEPT} or {@link DiskFate#EMPTIED}
+     * @param restartMillis when the node restarts
      */
     record Kill(String who, boolean power, DiskFate disk, long restartMillis) implements Fault {}
 
-    /** A process pauses; what others send it waits. */
+    /** A process pauses. Frames for it are queued. */
     record Pause(String who, long millis) implements Fault {}
 
     /** A process needs this long for each burst of work. */
     record Slow(String who, long burstMicros, long millis) implements Fault {}
 
-    /** Nothing gets through one way; both ends notice late. */
+    /** The network drops everything in one direction. Both ends notice only after a delay. */
     record Cut(String from, String to, long millis) implements Fault {}
 
-    /** Nothing gets through between two sides, both ways. */
+    /** The network is partitioned into two sides. */
     record Split(Set<String> side, long millis) implements Fault {}
 
     /** A firewall resets all connections from and to a node, so that each side finds the other's ports closed. Bare machines ignore it. */
@@ -53,16 +54,18 @@ public sealed interface Fault {
     /** A live process is suspected. */
     record FalseSuspicion(String who, String whom, long millis) implements Fault {}
 
-    /** A live process counts as proven dead: outside of what any protocol survives. */
+    /** A live process is reported as provably dead. No protocol is expected to survive this. */
     record FalseEvidence(String who, String whom) implements Fault {}
 
-    /** A live process's port is closed on transports that neither end's group runs on: it proves nothing. Bare machines ignore it. */
+    /**
+     * A live process's port is closed on transports that the group does not use, which must not count as a crash. Bare machines ignore it.
+     */
     record StaleEvidence(String who, String whom) implements Fault {}
 
     /** A process's clock jumps forward. */
     record ClockJump(String who, long millis) implements Fault {}
 
-    /** The wall clock of a node's machine is set back, and stays so when the node restarts. Bare machines ignore it. */
+    /** The wall clock of a node's machine is set back, and remains wrong when the node restarts. Bare machines ignore it. */
     record ClockSetBack(String who, long millis) implements Fault {}
 
     /** A new node joins, or one that left or crashed comes back. */
@@ -71,28 +74,29 @@ public sealed interface Fault {
     /** A node proposes another stack to the group. Bare machines ignore it. */
     record Restack(String who, ProtocolStack stack) implements Fault {}
 
-    /** An operator forces the group to continue with another stack, as far as this node reaches. Bare machines ignore it. */
+    /** An operator forces the group to continue with another stack and the members that this node can reach. Bare machines ignore it. */
     record Force(String who, ProtocolStack stack, org.consort.Force how) implements Fault {}
     /**
      * All processes die at once, and start again one after the other.
      *
-     * @param power true if the power goes, so that disks lose what is not stable; false if only the processes are killed
-     * @param restartMillis the longest that one takes to start again
+     * @param power true for a power failure, so that disks lose what is not stable; false if only the processes are killed
+     * @param restartMillis the maximum time until a node restarts
      */
     record KillAll(boolean power, long restartMillis) implements Fault {}
 
     /**
-     * As many processes die at once as the newest view can lose without losing anything that was acknowledged: fewer than half of its members, counting
-     * those that are not there already. The first to die are those that have the group's state. Bare machines ignore it.
+     * The largest possible minority of the newest view dies at once, counting members that are already down. Members that have the group's
+     * state die first. Bare machines ignore it.
      *
      * @param evident true if only the processes die; false if the machines lose their power
-     * @param disk what becomes of their disks meanwhile
+     * @param disk what happens to their disks
      * @param restartMillis when the nodes start again
      */
     record CrashMinority(boolean evident, DiskFate disk, long restartMillis) implements Fault {}
 
     /**
-     * Waits for a view that lacks a running node, and then kills its members, as many as are a minority of all nodes. Bare machines ignore it.
+     * Waits for a view that excludes a running node, and then kills members of that view, up to a minority of all nodes. Bare machines
+     * ignore it.
      *
      * @param evident true if only the processes die; false if the machines lose their power
      * @param delayMillis time between the view and the kills
@@ -100,13 +104,13 @@ public sealed interface Fault {
      */
     record CrashLastCopies(boolean evident, long delayMillis, long restartMillis) implements Fault {}
 
-    /** What becomes of a dead node's disk. */
+    /** What happens to the disk of a dead node. */
     enum DiskFate {
         /** It keeps what was stable. */
         KEPT,
         /** It is replaced by an empty one. */
         EMPTIED,
-        /** Somebody replaces what it has by a copy of another node's files. */
+        /** Its content is replaced by a copy of another node's files. */
         COPIED
     }
 
@@ -116,20 +120,20 @@ public sealed interface Fault {
     /** A node's disk holds only this many bytes, for its log and all other files. */
     record DiskSmall(String who, long bytes) implements Fault {}
 
-    /** A node's disk takes this long for each piece of work. */
+    /** A node's disk takes this long for each operation. */
     record DiskSlow(String who, long micros, long millis) implements Fault {}
 
-    /** A node's disk fails to make files stable, so many times. */
+    /** A node's disk fails to sync files this many times. */
     record DiskFails(String who, int times) implements Fault {}
 
-    /** A node's process dies, and while it is down a bit flips in what its disk had long kept. */
+    /** A node's process dies. While it is down, a bit flips in old data on its disk. */
     record DiskFlips(String who, long restartMillis) implements Fault {}
 
     /** A layer of a node. */
     enum Part {
         /** One of the models. */
         MODEL,
-        /** What orders the log now. */
+        /** The current protocol. */
         PROTOCOL,
         /** The transport, with its port. */
         TRANSPORT
@@ -138,7 +142,7 @@ public sealed interface Fault {
     /**
      * A module of a node is updated in place to another version. Bare machines ignore it.
      *
-     * @param awayMillis how long neither version is there
+     * @param awayMillis the time between the removal of the old version and the start of the new one
      */
     record Replace(String who, Part part, long awayMillis) implements Fault {}
 
@@ -149,7 +153,7 @@ public sealed interface Fault {
      * A process dies at its k-th send from now on.
      *
      * @param sends which send, from 1
-     * @param before true if that frame is not sent any more
+     * @param before true if that frame is not sent
      */
     record CrashAtSend(String who, long sends, boolean before, boolean evident) implements Fault {}
 }

@@ -6,12 +6,12 @@ package org.consort.testkit.sim;
  * @param leastNanos shortest delay of a frame
  * @param mostNanos longest delay of a frame, except for spikes
  * @param spikeChance share of frames that take much longer; later frames on the same link are delayed, too
- * @param spikeNanos the longest delay of those
+ * @param spikeNanos longest delay of such a frame
  * @param room frames in flight on one link before it answers BUSY
  */
 public record NetworkConditions(long leastNanos, long mostNanos, double spikeChance, long spikeNanos, int room) {
 
-    /** Half a millisecond to two, no spikes, high capacity. */
+    /** Delays of 0.5 to 2 ms, no spikes, and a high capacity. */
     public static NetworkConditions fair() {
         return new NetworkConditions(VirtualClock.MILLI / 2, 2 * VirtualClock.MILLI, 0, 0, 1 << 20);
     }

@@ -7,14 +7,14 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.testkit.check.SubmissionTag;
 
-/** Payloads that say who submitted them, and reveal every changed byte. */
+/** Creates payloads that identify their submission and reveal any corruption. */
 public final class Payloads {
 
     private static final int FIXED = Byte.BYTES + Long.BYTES + Byte.BYTES + Long.BYTES;
 
     private Payloads() {}
 
-    /** Bytes that stand for a submission, with this many bytes of filling. */
+    /** Encodes a submission, with this many bytes of padding. */
     public static ByteBuffer of(SubmissionTag tag, int filling) {
         byte[] name = tag.origin().name().getBytes(StandardCharsets.US_ASCII);
         ByteBuffer bytes = ByteBuffer.allocate(FIXED + name.length + filling);
@@ -29,7 +29,7 @@ public final class Payloads {
         return bytes.flip();
     }
 
-    /** The submission that bytes stand for; empty if they were changed. */
+    /** Decodes a submission; empty if the bytes are corrupted. */
     public static Optional<SubmissionTag> read(ByteBuffer payload) {
         ByteBuffer bytes = payload.duplicate().order(java.nio.ByteOrder.BIG_ENDIAN);
         int length = bytes.hasRemaining() ? bytes.get() : -1;

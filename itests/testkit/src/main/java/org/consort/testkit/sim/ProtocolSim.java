@@ -21,11 +21,11 @@ import org.consort.testkit.check.History;
 import org.consort.testkit.check.Property;
 
 /**
- * Runs bare protocol machines through one schedule, over a network and hosts that are all of this thread, and checks every
- * property. The same schedule gives the same run.
+ * Simulates bare protocol machines through one schedule, and checks every property. A minimal host and a simulated network run on the
+ * calling thread. The same schedule always gives the same run.
  *
- * <p>{@link #run} does all of it. A test that wants to control the run itself makes a simulation, {@link #start}s it, drives it with {@link #until}
- * and {@link #strike}, and asks for the {@link #result}.
+ * <p>{@link #run} performs a complete run. To control the run from a test, create a simulation, call {@link #start}, drive it with
+ * {@link #until} and {@link #strike}, and then call {@link #result}.
  */
 public final class ProtocolSim {
 
@@ -49,12 +49,12 @@ public final class ProtocolSim {
     private Tap tap = (from, to, body) -> {};
     private Optional<String> failure = Optional.empty();
 
-    /** A run of this schedule that has not begun. */
+    /** Creates a simulation of this schedule, without starting it. */
     public ProtocolSim(ProtocolFactory factory, Schedule schedule, Trace trace) {
         this(new TestedProtocol(factory), schedule, trace);
     }
 
-    /** A run of this schedule that has not begun. */
+    /** Creates a simulation of this schedule, without starting it. */
     public ProtocolSim(TestedProtocol protocol, Schedule schedule, Trace trace) {
         this.protocol = protocol;
         this.schedule = schedule;
@@ -113,7 +113,10 @@ public final class ProtocolSim {
         schedule.faults().forEach(t -> clock.at(t.atMillis() * VirtualClock.MILLI, () -> strike(t.fault())));
     }
 
-    /** Runs until a time, or until the condition holds or something failed; looks at it every 20 virtual milliseconds. */
+    /**
+     * Runs until the given time, until the condition is true, or until something fails. The condition is checked every 20 virtual
+     * milliseconds.
+     */
     public boolean until(long nanos, BooleanSupplier condition) {
         while (clock.nowNanos() < nanos && failure.isEmpty() && !condition.getAsBoolean()) {
             clock.runUntil(Math.min(nanos, clock.nowNanos() + STEP_NANOS));
@@ -132,7 +135,7 @@ public final class ProtocolSim {
         injector.strike(fault);
     }
 
-    /** Ends all faults, waits for the group to come to rest, ends the run, and checks everything. */
+    /** Ends all faults, waits for the group to settle, and checks every property. */
     public SimResult result() {
         if (failure.isEmpty()) {
             injector.stop();
@@ -157,7 +160,7 @@ public final class ProtocolSim {
         return history;
     }
 
-    /** Submits at a node, which is a member. */
+    /** Submits a message at a node, which must be a member. */
     public org.consort.testkit.check.SubmissionTag submit(String name, org.consort.Delivery level) {
         return processes.host(name).orElseThrow().submitter.say(level);
     }
@@ -178,12 +181,12 @@ public final class ProtocolSim {
         host.simThread().post(() -> host.call("test", () -> call.accept(host.machine())));
     }
 
-    /** All reasons that a node's machine has given for not continuing, the oldest first. */
+    /** All reasons for a stall that a node's machine has reported, oldest first. */
     public List<String> stalls(String name) {
         return processes.host(name).map(MinimalHost::stalls).orElse(List.of());
     }
 
-    /** What a node's machine said about why it cannot continue. */
+    /** The current reason why a node's machine is stalled. */
     public String stalled(String name) {
         return processes.host(name).map(MinimalHost::whyStalled).orElse("");
     }
@@ -195,12 +198,12 @@ public final class ProtocolSim {
         return sends;
     }
 
-    /** What collections were completed. */
+    /** The tallies that were collected. */
     public List<Tally> tallies() {
         return tallies;
     }
 
-    /** Hands a node's machine a frame that the other never sent. The machine may refuse it, and must survive it. */
+    /** Passes a forged frame to a node's machine. The machine may reject the frame, but must keep working. */
     public void forge(String from, String to, ByteBuffer body) {
         processes
                 .host(from)
@@ -214,15 +217,15 @@ public final class ProtocolSim {
                         }));
     }
 
-    /** Shows the bodies of all frames from now on; the buffer is the viewer's. */
+    /** Passes the body of every later frame to the tap, which may keep the buffer. */
     public void tap(Tap viewer) {
         tap = viewer;
     }
 
-    /** Sees frames as they are sent. */
+    /** Observes frames as they are sent. */
     @FunctionalInterface
     public interface Tap {
-        /** A frame goes out. */
+        /** Called for each frame that is sent. */
         void sent(MemberId from, MemberId to, ByteBuffer body);
     }
 

@@ -7,15 +7,15 @@ import java.util.Map;
 import org.consort.View;
 
 /**
- * All that distinguishes one run from another.
+ * The complete input of a run.
  *
- * @param seed determines what the rest leaves open: delays above all
- * @param members nodes that the group starts with: {@code a}, {@code b} …
- * @param policy who may form the next view
- * @param settings of the protocol
+ * @param seed determines everything that is random, in particular delays
+ * @param members the number of initial nodes, named {@code a}, {@code b} and so on
+ * @param policy the group's policy
+ * @param settings the protocol's settings
  * @param conditions how the network behaves without faults
- * @param load what is submitted
- * @param faults what goes wrong, and when
+ * @param load what the nodes submit
+ * @param faults the faults and their times
  */
 public record Schedule(
         long seed,
@@ -26,7 +26,7 @@ public record Schedule(
         Load load,
         List<Timed> faults) {
 
-    /** A fault and when it strikes, in milliseconds from the start. */
+    /** A fault and its time, in milliseconds from the start. */
     public record Timed(long atMillis, Fault fault) {}
 
     /**
@@ -40,12 +40,12 @@ public record Schedule(
      */
     public record Load(long millis, long gapMicros, int bytes, double atomicShare, long readGapMicros) {
 
-        /** Nobody reads. */
+        /** Creates a load without reads. */
         public Load(long millis, long gapMicros, int bytes, double atomicShare) {
             this(millis, gapMicros, bytes, atomicShare, 0);
         }
 
-        /** The same with reads. */
+        /** Returns a copy with reads at this average interval. */
         public Load reading(long everyMicros) {
             return new Load(millis, gapMicros, bytes, atomicShare, everyMicros);
         }
@@ -57,7 +57,7 @@ public record Schedule(
         faults = List.copyOf(faults);
     }
 
-    /** A quiet run of a group: light load, a good network. */
+    /** Returns a schedule with a light load, a good network and no faults. */
     public static Schedule quiet(long seed, int members) {
         return new Schedule(
                 seed,
@@ -69,27 +69,27 @@ public record Schedule(
                 List.of());
     }
 
-    /** The same with other settings of the protocol. */
+    /** Returns a copy with other protocol settings. */
     public Schedule settings(Map<String, String> others) {
         return new Schedule(seed, members, policy, others, conditions, load, faults);
     }
 
-    /** The same under another policy. */
+    /** Returns a copy with another policy. */
     public Schedule policy(View.Policy other) {
         return new Schedule(seed, members, other, settings, conditions, load, faults);
     }
 
-    /** The same load for another time. */
+    /** Returns a copy with another load. */
     public Schedule load(Load other) {
         return new Schedule(seed, members, policy, settings, conditions, other, faults);
     }
 
-    /** The same with these faults. */
+    /** Returns a copy with these faults instead. */
     public Schedule faults(Timed... others) {
         return new Schedule(seed, members, policy, settings, conditions, load, List.of(others));
     }
 
-    /** The same with these faults too, at their times. */
+    /** Returns a copy with these additional faults. */
     public Schedule alsoFaults(List<Timed> more) {
         List<Timed> all = new ArrayList<>(faults);
         all.addAll(more);

@@ -8,7 +8,7 @@ public final class SeededRandom {
 
     private final SplittableRandom random;
 
-    /** Makes a generator with this seed. */
+    /** Creates a generator with this seed. */
     public SeededRandom(long seed) {
         this(new SplittableRandom(seed));
     }
@@ -42,7 +42,7 @@ public final class SeededRandom {
         return random.nextLong();
     }
 
-    /** One of these. */
+    /** Picks one of the choices at random. */
     public <T> T pick(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }

@@ -4,16 +4,16 @@ import java.nio.ByteBuffer;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.ProtocolContext;
 
-/** A frame of a protocol as a link takes it. */
+/** Converts a protocol's frame to the bytes that a link would send. */
 public final class SentFrame {
 
     private SentFrame() {}
 
     /**
-     * Its bytes, copied, from position 0 to the limit.
+     * Returns a copy of the frame's bytes.
      *
-     * @throws IllegalArgumentException if it is longer than a link takes: a machine that puts everything that waits
-     *     into one frame works only until there is load
+     * @throws IllegalArgumentException if the frame is too long for a link. This catches protocols that put all pending data into one
+     *     frame, and so fail under load
      */
     public static ByteBuffer bytes(Frame frame) {
         if (frame.length() > ProtocolContext.FRAME_LIMIT_BYTES) {

@@ -22,10 +22,10 @@ public record SimResult(
         List<String> trace) {
 
     /**
-     * Fails with everything that a person needs to reproduce it.
+     * Throws if the run failed, with the information that is needed to reproduce it.
      *
      * @param replay the command that runs this schedule again
-     * @throws AssertionError if something went wrong
+     * @throws AssertionError if the run failed
      */
     public void orThrow(String replay) {
         if (violation.isPresent()) {

@@ -3,8 +3,7 @@ package org.consort.testkit.sim;
 import java.util.ArrayDeque;
 
 /**
- * One simulated thread of a process: runs its tasks one by one in the order they came, can be paused, slowed down and
- * killed. What comes in while it is paused waits.
+ * A simulated thread of a process. It runs tasks in order, and can be paused, slowed down and killed. Tasks are queued while it is paused.
  */
 public final class SimThread {
 
@@ -20,9 +19,9 @@ public final class SimThread {
     private boolean running;
 
     /**
-     * An idle thread.
+     * Creates an idle thread.
      *
-     * @param burstEnd runs when tasks that waited together have run
+     * @param burstEnd runs after each batch of queued tasks
      */
     public SimThread(VirtualClock clock, Runnable burstEnd) {
         this.clock = clock;
@@ -60,7 +59,7 @@ public final class SimThread {
         costNanos = nanosPerBurst;
     }
 
-    /** Runs nothing any more. */
+    /** Stops the thread permanently. */
     public void kill() {
         dead = true;
         inbox.clear();

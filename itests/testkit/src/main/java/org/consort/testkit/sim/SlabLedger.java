@@ -6,8 +6,8 @@ import java.util.List;
 import org.consort.spi.Slab;
 
 /**
- * Hands out slabs and watches them: bytes are overwritten with poison when the last holder releases the slab. Poison
- * that changed reveals a late writer, and a slab that is not freed at the end is a leak.
+ * Allocates slabs and detects their misuse. When the last holder releases a slab, its bytes are overwritten with a poison pattern. A
+ * changed pattern reveals a write after release. A slab that is still held at the end is a leak.
  */
 public final class SlabLedger {
 
@@ -18,18 +18,18 @@ public final class SlabLedger {
     private long made;
     private long released;
 
-    /** A slab with zeros, held once. */
+    /** Allocates a zeroed slab with one holder. */
     public Slab make(int length) {
         made++;
         return Slab.of(ByteBuffer.allocate(length), this::free);
     }
 
-    /** Slabs that somebody still holds. */
+    /** The number of slabs that are still held. */
     public long held() {
         return made - released;
     }
 
-    /** Slabs ever made. */
+    /** The total number of slabs allocated. */
     public long made() {
         return made;
     }

@@ -7,8 +7,8 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * What a protocol survives, defined by what it doesn't: when the remaining members may stall forever, though all faults have ended and every death
- * can be proven. Any other stall fails {@link org.consort.testkit.check.Liveness}.
+ * Defines when a protocol may stall permanently, although all faults have ended and every death can be proven. Any other stall violates
+ * {@link org.consort.testkit.check.Liveness}.
  */
 @FunctionalInterface
 public interface SurvivalPolicy {
@@ -16,9 +16,9 @@ public interface SurvivalPolicy {
     /**
      * A remaining member.
      *
-     * @param view the one it is in
+     * @param view its current view
      * @param seenOff members of the view that have died, and are known to have taken part in no decision without the remaining ones
-     * @param statistics what its machine says of itself
+     * @param statistics the statistics of its protocol
      */
     record Left(MemberId id, View view, Set<MemberId> seenOff, Map<String, String> statistics) {
 
@@ -30,7 +30,7 @@ public interface SurvivalPolicy {
     }
 
     /**
-     * True if these may stall.
+     * True if these members may stall.
      *
      * @param left all live members, at least one
      */

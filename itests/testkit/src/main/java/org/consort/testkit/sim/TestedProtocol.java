@@ -5,8 +5,8 @@ import org.consort.spi.protocol.ProtocolFactory;
 /**
  * The protocol that a {@link ProtocolSim} tests.
  *
- * @param protocol makes the machines
- * @param survival what it promises to survive
+ * @param protocol the protocol's factory
+ * @param survival the failures that it must survive
  */
 public record TestedProtocol(ProtocolFactory protocol, SurvivalPolicy survival) {
 

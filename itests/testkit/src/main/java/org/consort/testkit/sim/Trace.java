@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The last lines of what happened, kept only when somebody wants to read them. */
+/** An optional log of the most recent events of a run. */
 public final class Trace {
 
     private final int limit;
@@ -29,7 +29,7 @@ public final class Trace {
         return limit > 0;
     }
 
-    /** Adds a line, which is made only if it is kept. */
+    /** Adds a line. The supplier is called only if tracing is on. */
     public void add(long nowNanos, Supplier<String> line) {
         if (limit > 0) {
             if (lines.size() == limit) {

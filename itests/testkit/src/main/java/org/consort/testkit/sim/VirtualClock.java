@@ -3,10 +3,13 @@ package org.consort.testkit.sim;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** Virtual time: what is due next runs next, and the clock jumps there. Ties run in the order they were made. */
+/**
+ * A virtual clock that jumps to the next scheduled task and runs it. Tasks with the same time run in the order in which they were
+ * scheduled.
+ */
 public final class VirtualClock {
 
-    /** A thousandth of a second, in nanoseconds. */
+    /** One millisecond, in nanoseconds. */
     public static final long MILLI = 1_000_000;
 
     private record Due(long atNanos, long order, Runnable task) {}
@@ -19,15 +22,15 @@ public final class VirtualClock {
     private long ran;
 
     /**
-     * Makes a clock on which nothing is due.
+     * Creates a clock without tasks.
      *
-     * @param limit how many tasks run at most: no run is endless
+     * @param limit the maximum number of tasks to run, so that every run ends
      */
     public VirtualClock(long limit) {
         this.limit = limit;
     }
 
-    /** True if the limit is reached: nothing runs any more. */
+    /** True if the limit is reached and no more tasks run. */
     public boolean isSpent() {
         return ran >= limit;
     }
@@ -42,7 +45,7 @@ public final class VirtualClock {
         return ran;
     }
 
-    /** Runs a task at a time, now at the earliest. */
+    /** Schedules a task for a time. A time in the past means now. */
     public void at(long nanos, Runnable task) {
         queue.add(new Due(Math.max(nanos, nowNanos), made++, task));
     }
@@ -52,7 +55,7 @@ public final class VirtualClock {
         at(nowNanos + delayNanos, task);
     }
 
-    /** Runs everything that is due up to a time, which is the current time then. */
+    /** Runs all tasks that are due up to a time, and advances the clock to that time. */
     public void runUntil(long untilNanos) {
         while (!isSpent() && !queue.isEmpty() && queue.peek().atNanos() <= untilNanos) {
             Due due = queue.remove();

@@ -1,8 +1,8 @@
 /**
- * A simulated cluster in one thread: virtual time, a network that fails on purpose, processes that crash, all from one seed.
+ * A deterministic simulation of a cluster on one thread. Virtual time, network faults and crashes all derive from one seed.
  *
- * <p>Two levels: {@link org.consort.testkit.sim.ProtocolSim} runs bare protocol machines over a minimal host;
- * {@code ClusterSim} runs whole nodes over {@code SimTransport}. Read {@link org.consort.testkit.sim.Schedule} first.
+ * <p>{@link org.consort.testkit.sim.ProtocolSim} runs <em>bare machines</em>: protocols on a minimal host, without disks or models.
+ * {@code ClusterSim} runs complete nodes over {@code SimTransport}. Start with {@link org.consort.testkit.sim.Schedule}.
  */
 @Export
 @Version("0.1.0")

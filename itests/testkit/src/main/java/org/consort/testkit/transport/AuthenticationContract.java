@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Authenticated channels: a node that does not authenticate itself gets no link, and learns the name of no member. */
 public interface AuthenticationContract extends UsesTestBed {
 
-    /** Opens a transport without a guard, at a free address of this machine. */
+    /** Opens a transport without authentication, at a free address of this machine. */
     Transport bare();
 
     private Transport transport() {
