@@ -79,7 +79,7 @@ final class DataFrame {
         in.getCounter();
         long first = in.getCounter();
         int runs = in.count(NumberRange.LIMIT, 5);
-        in.check(runs == 0 || !ring.isNumberer(), "the order was sent to the sequencer");
+        in.check(runs == 0 || !ring.isSequencer(), "the order was sent to the sequencer");
         in.check(runs == 0 || first > 0, "block numbers start at 1");
         long count = log.numbers().known() - log.delivered();
         for (int i = 0; i < runs; i++) {

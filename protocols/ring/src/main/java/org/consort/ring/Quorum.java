@@ -17,7 +17,7 @@ final class Quorum {
      *
      * @param present ranks that answered
      * @param dead ranks proven dead
-     * @param resilience at least so many members besides the numberer hold a stable block
+     * @param resilience at least so many members besides the sequencer hold a stable block
      */
     static boolean permits(View view, BitSet present, DeadRanks dead, int resilience) {
         return permitsByPolicy(view, present, dead)

@@ -7,7 +7,7 @@ import org.consort.spi.Settings;
 /**
  * The settings of the ring protocol.
  *
- * @param resilience how many members besides the numberer hold a block before it counts as stable; more than the group
+ * @param resilience how many members besides the sequencer hold a block before it counts as stable; more than the group
  *     has means all
  * @param windowBytes how many bytes of its own blocks a member may have in flight
  */

@@ -8,11 +8,11 @@ import org.consort.View;
  *
  * @param view the view
  * @param self this member's rank
- * @param resilience members besides the numberer that hold a stable block, at most n - 1
+ * @param resilience members besides the sequencer that hold a stable block, at most n - 1
  */
 record RingTopology(View view, int self, int resilience) {
 
-    static final int NUMBERER = 0;
+    static final int SEQUENCER = 0;
 
     /** Maximum number of members in a ring: a rank is sent as one byte. */
     static final int MEMBER_LIMIT = 255;
@@ -53,8 +53,8 @@ record RingTopology(View view, int self, int resilience) {
         return size() == 1;
     }
 
-    boolean isNumberer() {
-        return self == NUMBERER;
+    boolean isSequencer() {
+        return self == SEQUENCER;
     }
 
     /** True for the stabilizer, which declares blocks stable: the last of the members that must hold them. */
@@ -67,8 +67,8 @@ record RingTopology(View view, int self, int resilience) {
         return self == size() - 1;
     }
 
-    boolean successorIsNumberer() {
-        return successor() == NUMBERER;
+    boolean successorIsSequencer() {
+        return successor() == SEQUENCER;
     }
 
     boolean successorIsStabilizer() {

@@ -126,7 +126,7 @@ final class SuccessorSender {
     }
 
     private boolean hasNews() {
-        if (!ring.successorIsNumberer() && sentNumber < log.covered()
+        if (!ring.successorIsSequencer() && sentNumber < log.covered()
                 || !ring.successorIsStabilizer() && sentStable < log.stable()
                 || !ring.successorIsLast() && sentEverywhere < log.everywhere()) {
             return true;
@@ -161,7 +161,7 @@ final class SuccessorSender {
 
     private long putRanges(Frame frame) {
         long first = sentNumber + 1;
-        long last = ring.successorIsNumberer() ? sentNumber : Math.min(log.covered(), sentNumber + NUMBERS_LIMIT);
+        long last = ring.successorIsSequencer() ? sentNumber : Math.min(log.covered(), sentNumber + NUMBERS_LIMIT);
         frame.putLong(first);
         int countAt = frame.fieldPosition();
         frame.putInt(0);

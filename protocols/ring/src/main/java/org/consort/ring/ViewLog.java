@@ -11,7 +11,7 @@ import org.consort.spi.protocol.ProtocolContext;
  * What one member holds of one view: blocks, their numbers, and how far each is known, covered, stable and delivered.
  *
  * <p>There are three watermarks over the numbers. <i>covered</i>: number and block are held here. Since a member passes
- * on only covered numbers, they are held at all ranks from the numberer to here. <i>stable</i>: covered at the
+ * on only covered numbers, they are held at all ranks from the sequencer to here. <i>stable</i>: covered at the
  * stabilizer, so the block survives and may be delivered. <i>everywhere</i>: covered at the last rank, so no member
  * needs the block from here any more.
  */
@@ -102,7 +102,7 @@ final class ViewLog {
 
     /** True if this member can continue from what its successor holds: nothing that the successor lacks was released. */
     boolean canServe(long number, long[] held) {
-        boolean can = ring.successorIsNumberer() || number >= numbers.forgotten();
+        boolean can = ring.successorIsSequencer() || number >= numbers.forgotten();
         for (int origin = 0; origin < origins.length; origin++) {
             can &= origin == ring.successor() || held[origin] >= origins[origin].released();
         }
@@ -112,7 +112,7 @@ final class ViewLog {
     /** Adds a block of this origin, without delivering it now. */
     void append(int origin, Block block) {
         origins[origin].append(block);
-        if (ring.isNumberer()) {
+        if (ring.isSequencer()) {
             numbers.append(origin);
         }
     }

@@ -13,7 +13,7 @@ import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
 
 /**
- * Collects the answers to a vote in one pass around the ring. The record of a vote starts at the numberer. Each member
+ * Collects the answers to a vote in one pass around the ring. The record of a vote starts at the sequencer. Each member
  * adds its answer and passes the record on, or keeps it for a while until it has an answer. At the last member the
  * record is complete. Equal answers are sent once.
  *
@@ -55,7 +55,7 @@ final class VoteCollector {
         copy.put(answer.duplicate()).flip();
         own.put(voteId, copy.asReadOnlyBuffer());
         Map<Integer, ByteBuffer> soFar = waiting.remove(voteId);
-        if (ring.isNumberer()) {
+        if (ring.isSequencer()) {
             pass(voteId, new TreeMap<>());
         } else if (soFar != null) {
             pass(voteId, soFar);
