@@ -27,33 +27,40 @@ final class ResultsPage {
             "jgroups-tcp-seq2", "JGroups SEQUENCER2",
             "aeron", "Aeron Cluster",
             "zookeeper", "ZooKeeper",
-            "raw", "Netty alone, there and back");
+            "raw", "Netty alone, round trip");
 
     private static final String BEFORE = """
             # Performance
 
-            Made by `itests/benchmarks/run page` from the runs in [performance.txt](performance.txt); [benchmarks.md](benchmarks.md) tells how to make your own, and what each word means. Three members are processes of one machine, %s.
-            Products were run in turn, so that all met the same machine; the column *runs* says how often. A bar is the median of the runs, the line on it goes from the least to the most.
+            These results are for three members that run as processes on one machine, %s.
+            The products ran alternately, under the same conditions. Each bar shows the median of the runs, and its
+            line shows the range. `itests/benchmarks/run page` generates this page from
+            [performance.txt](performance.txt). To run the benchmarks yourself, see [Benchmarks](benchmarks.md).
 
             ![Medians by product](performance.svg)
 
-            ## The best of each
+            ## Summary
 
-            Consort's best median, and the best of another product. *Times* says how much better the first is, below 1 how much worse.
+            The table compares Consort's best median with the best median of any other product. A factor above 1 means
+            that Consort is better.
 
-            | | Consort | another product | times |
+            | | Consort | best other product | factor |
             |---|---|---|---|
             """;
 
     private static final String AFTER = """
 
-            ## What can't be compared
+            ## Limits of the comparison
 
-            - **Uniform.** Consort and Raft deliver only what survives the death of whoever delivered it first. JGroups' sequencers don't promise that: they save a round.
-            - **On disk.** Where nothing else is said, all of this is in memory, or in files that are. jgroups-raft writes its log there without fsync; Aeron Cluster records its log by its archive, into memory files here.
-            - **The bare ring** passes bytes on and orders nothing: the ceiling of any protocol of its kind.
-            - **JVMs** had a gigabyte of heap each, touched beforehand, and G1. Products have their own defaults beside that; what differs stands in the last column.
-            - **Two cores** for three members and all their threads: with a core for each thread, products that keep threads awake gain more than others.
+            - **Uniform delivery.** Consort and Raft deliver a message only when it will survive the crash of the member
+              that delivers it. JGroups' sequencers do not guarantee this, which saves them a round trip.
+            - **Storage.** Unless noted, all data is in memory or in an in-memory file system. jgroups-raft writes its log
+              there without fsync, and Aeron Cluster keeps its archive there.
+            - **The bare ring** forwards bytes without ordering them. It is the upper bound for any ring protocol.
+            - **JVMs.** Each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
+              except for the options in the last column.
+            - **Two cores.** All three members shared them. With a core for each thread, products that busy-poll would
+              gain more than the others.
             """;
 
     private static final String MEMBERS = "3";
@@ -108,37 +115,24 @@ final class ResultsPage {
     }
 
     private static final List<Topic> TOPICS = List.of(
-            new Topic("All members send 1 KiB: messages a second", "all", "1024", "msgs_s"),
-            new Topic("One member sends 1 KiB: messages a second", "one", "1024", "msgs_s"),
-            new Topic("All members send 100 bytes: messages a second", "all", "100", "msgs_s"),
-            new Topic("All members send 16 KiB: messages a second", "all", "16384", "msgs_s"),
-            new Topic("All members send 1 MiB: messages a second", "all", "1048576", "msgs_s"),
+            new Topic("All members send 1 KiB: messages per second", "all", "1024", "msgs_s"),
+            new Topic("One member sends 1 KiB: messages per second", "one", "1024", "msgs_s"),
+            new Topic("All members send 100 bytes: messages per second", "all", "100", "msgs_s"),
+            new Topic("All members send 16 KiB: messages per second", "all", "16384", "msgs_s"),
+            new Topic("All members send 1 MiB: messages per second", "all", "1048576", "msgs_s"),
             new Topic(
-                    "Other numbers of members, all send 1 KiB: messages a second",
-                    "all",
-                    "1024",
-                    "msgs_s",
-                    Kind.SCALED),
+                    "Larger groups, all members send 1 KiB: messages per second", "all", "1024", "msgs_s", Kind.SCALED),
+            new Topic("At a fixed rate, 1 KiB: median latency in µs", "all", "1024", "p50_us", Kind.PACED),
+            new Topic("At a fixed rate, 1 KiB: 99.9th percentile latency in µs", "all", "1024", "p999_us", Kind.PACED),
+            new Topic("One message outstanding: median latency in µs", "lat", "1024", "p50_us"),
+            new Topic("Writes to a map, 16 threads per member: writes per second", "put", "1024", "msgs_s"),
             new Topic(
-                    "At a fixed rate, 1 KiB: µs to its own delivery, in the middle",
-                    "all",
-                    "1024",
-                    "p50_us",
-                    Kind.PACED),
-            new Topic(
-                    "At a fixed rate, 1 KiB: µs of which one in a thousand is slower",
-                    "all",
-                    "1024",
-                    "p999_us",
-                    Kind.PACED),
-            new Topic("One message outstanding: µs to its own delivery, in the middle", "lat", "1024", "p50_us"),
-            new Topic("Writes to a map, 16 threads a member: a second", "put", "1024", "msgs_s"),
-            new Topic("The same with the log on disk (fsync): a second", "put", "1024", "msgs_s", Kind.DURABLE),
+                    "The same with the log on disk (fsync): writes per second", "put", "1024", "msgs_s", Kind.DURABLE),
             new Topic("kill -9 of the leader: ms without deliveries", "fail", "1024", "gap_ms"),
-            new Topic("The protocol is changed under full load: ms of pause", "switch", "1024", "pause_p50_ms"));
+            new Topic("Protocol change under full load: pause in ms", "switch", "1024", "pause_p50_ms"));
 
     private final Summary summary = new Summary();
-    private String machine = "of which the results say nothing";
+    private String machine = "type unknown";
 
     private ResultsPage() {}
 
@@ -206,7 +200,7 @@ final class ResultsPage {
         text.append("\n## ")
                 .append(topic.title())
                 .append(
-                        "\n\n| | median | least … most | CPU, µs each | garbage, bytes each | longest stop of a JVM, ms | runs | options |\n|---|---|---|---|---|---|---|---|\n");
+                        "\n\n| | median | min … max | CPU, µs/op | allocation, bytes/op | longest JVM pause, ms | runs | options |\n|---|---|---|---|---|---|---|---|\n");
         for (ResultLine run : runs) {
             Bar bar = bar(run, topic);
             text.append("| %s | %s | %s … %s | %s | %s | %s | %s | %s |%n"
@@ -241,9 +235,9 @@ final class ResultsPage {
     /** What tells two runs of one product apart. */
     private static String variant(ResultLine run) {
         String over = run.has("transport") ? " over " + run.text("transport") : "";
-        String sender = run.text("sender").equals("leader") ? ", from its leader" : "";
+        String sender = run.text("sender").equals("leader") ? ", from the leader" : "";
         String secured = run.has("security") ? ", " + run.text("security") : "";
-        return over + secured + sender + (isAhead(run) ? ", " + run.text("window") + " at once" : "");
+        return over + secured + sender + (isAhead(run) ? ", " + run.text("window") + " outstanding" : "");
     }
 
     /** Whether threads write on without waiting for each write. */

@@ -39,8 +39,8 @@ class ResultsPageTest {
         assertTrue(page.contains("| Consort, ring | 1,000 | 900 … 1,100 | 2.00 | 40.0 | 3.10 | 3 |"), page);
         assertTrue(page.contains("| Aeron Cluster | 200 | 200 … 200 | 9.00 |  |  | 1 | `window=256` |"), page);
         assertTrue(page.contains("| 1,000 (Consort, ring) | 200 (Aeron Cluster) | **5.0** |"), page);
-        assertTrue(page.contains("| 60.0 (Consort, quorum, from its leader) | 150 (Aeron Cluster) | **2.5** |"), page);
-        assertTrue(page.contains("| Netty alone, there and back | 33.0"), page);
+        assertTrue(page.contains("| 60.0 (Consort, quorum, from the leader) | 150 (Aeron Cluster) | **2.5** |"), page);
+        assertTrue(page.contains("| Netty alone, round trip | 33.0"), page);
         assertTrue(page.contains("| Consort, ring, 5 members | 500 |"), page);
         assertTrue(page.contains("| Consort, ring, 5,000/s | 70"), page);
         assertTrue(page.indexOf("Aeron Cluster |") < page.indexOf("Consort, ring |"), page);
