@@ -61,7 +61,7 @@ class BundleUpdatesTest {
         LongStream.of(1841327935320461L, 1841327935320468L, 1841327935320558L).forEach(RingRuns.REPLACED::pass);
     }
 
-    /** What hours of fresh seeds found; the CHANGELOG describes it. */
+    /** Seeds that failed during hours of runs with fresh seeds. */
     @ParameterizedTest
     @ValueSource(
             longs = {
