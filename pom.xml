@@ -27,6 +27,7 @@
     <module>transports/links</module>
     <module>transports/tcp</module>
     <module>transports/aeron</module>
+    <module>abstractions/models</module>
     <module>abstractions/control</module>
     <module>abstractions/database</module>
     <module>abstractions/equilibrium</module>
@@ -104,6 +105,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-links</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-models</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,5 +1,7 @@
 package org.consort.spi;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -129,6 +131,12 @@ public final class ByteWriter {
     /** A copy of the bytes written so far. */
     public byte[] toBytes() {
         return Arrays.copyOf(bytes.array(), bytes.position());
+    }
+
+    /** Writes the bytes written so far to a stream, and empties this writer. Views from {@link #buffer} become invalid. */
+    public void drainTo(OutputStream out) throws IOException {
+        out.write(bytes.array(), 0, bytes.position());
+        bytes.clear();
     }
 
     /**

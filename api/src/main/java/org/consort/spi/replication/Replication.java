@@ -1,11 +1,11 @@
 package org.consort.spi.replication;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one, whether it
@@ -29,9 +29,9 @@ public interface Replication {
      *
      * @param by the sender, which still replicates the service
      * @param message borrowed for the call; not trusted
-     * @throws IllegalArgumentException if the message is invalid: it is then ignored
+     * @throws MalformedException if the message is invalid: it is then ignored
      */
-    void received(MemberId by, ByteBuffer message, long index);
+    void received(MemberId by, ByteReader message, long index);
 
     /**
      * The replicas of the service or the members of the group have changed. Also called once at the beginning of each incarnation, and
@@ -50,12 +50,12 @@ public interface Replication {
     default void attempted(SpeculativeResult attempt) {}
 
     /** Writes the replicated state. Called on the group's thread. */
-    void save(DataOutput out) throws IOException;
+    void save(ByteWriter out);
 
     /**
      * Restores a state that {@link #save} wrote at any member. If this is called at all, it is the first call.
      *
-     * @throws IOException if the state is invalid; check each length before you allocate memory
+     * @throws MalformedException if the state is invalid
      */
-    void restore(DataInput in) throws IOException;
+    void restore(ByteReader in);
 }

@@ -31,7 +31,7 @@ record Module(String path, Path folder) {
     private static final String LAUNCHER = "distribution/launcher";
 
     /** Parts that modules of the same layer take along, as copies in their own bundles. */
-    private static final Set<String> PARTS = Set.of("protocols/views", "transports/links");
+    private static final Set<String> PARTS = Set.of("protocols/views", "transports/links", "abstractions/models");
 
     /** True for the modules that are deterministic machines: protocols, the host excepted, and abstractions. */
     boolean isMachine() {

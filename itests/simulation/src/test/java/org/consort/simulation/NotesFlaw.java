@@ -1,17 +1,13 @@
 package org.consort.simulation;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInput;
-import java.io.DataInputStream;
-import java.io.DataOutput;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ReplicationContext;
@@ -77,7 +73,7 @@ enum NotesFlaw {
         }
 
         @Override
-        public void received(MemberId by, ByteBuffer message, long index) {
+        public void received(MemberId by, ByteReader message, long index) {
             replication.received(by, message, index);
         }
 
@@ -109,12 +105,12 @@ enum NotesFlaw {
         }
 
         @Override
-        public void save(DataOutput out) throws IOException {
+        public void save(ByteWriter out) {
             replication.save(out);
         }
 
         @Override
-        public void restore(DataInput in) throws IOException {
+        public void restore(ByteReader in) {
             replication.restore(in);
         }
     }
@@ -124,36 +120,23 @@ enum NotesFlaw {
         return this == FORGETS_QUEUED_CALLS ? withoutItems(snapshot) : snapshot;
     }
 
-    private static byte[] withoutItems(byte[] snapshot) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot));
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeInt(in.readInt());
-        int services = in.readInt();
-        out.writeInt(services);
+    private static byte[] withoutItems(byte[] snapshot) {
+        ByteReader in = ByteReader.of(snapshot);
+        ByteWriter out = new ByteWriter().putInt(in.getInt());
+        int services = in.getInt();
+        out.putInt(services);
         for (int i = 0; i < services; i++) {
-            copy(in, out);
-            boolean current = in.readBoolean();
-            out.writeBoolean(current);
+            out.putBytes(in.getBytes(snapshot.length));
+            boolean current = in.getFlag();
+            out.putFlag(current);
             if (current) {
-                copy(in, out);
-                for (int left = in.readInt(); left > 0; left--) {
-                    in.readLong();
-                    in.readByte();
-                    in.readUTF();
-                    in.readLong();
-                    in.skipNBytes(in.readInt());
+                out.putBytes(in.getBytes(snapshot.length)).putInt(0);
+                // Each operation has a header and a body.
+                for (int left = 2 * in.getInt(); left > 0; left--) {
+                    in.skip(in.getInt());
                 }
-                out.writeInt(0);
             }
         }
-        out.writeInt(in.readInt());
-        return bytes.toByteArray();
-    }
-
-    private static void copy(DataInputStream in, DataOutputStream out) throws IOException {
-        int length = in.readInt();
-        out.writeInt(length);
-        out.write(in.readNBytes(length));
+        return out.putInt(in.getInt()).toBytes();
     }
 }

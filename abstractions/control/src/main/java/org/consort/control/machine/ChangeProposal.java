@@ -10,6 +10,9 @@ import org.consort.control.Change;
 import org.consort.control.CommitRule;
 import org.consort.control.Condition;
 import org.consort.control.Target;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * A change to vote on, as the log contains it. It carries everything that its decision depends on, so members reach the same
@@ -41,12 +44,12 @@ record ChangeProposal(
         return scope.type();
     }
 
-    void write(RequestWriter out) {
-        out.i64(token).u8((deterministic ? DETERMINISTIC : 0) | (ejects ? EJECTS : 0));
-        out.i32(limitMillis).text(type()).each(new TreeSet<>(scope.resources()), RequestWriter::text);
+    void write(ByteWriter out) {
+        out.putLong(token).putByte((deterministic ? DETERMINISTIC : 0) | (ejects ? EJECTS : 0));
+        out.putInt(limitMillis).putText(type()).putList(new TreeSet<>(scope.resources()), ByteWriter::putText);
         write(out, target);
         write(out, rule);
-        out.rest(argument);
+        out.putRaw(argument);
     }
 
     /**
@@ -54,15 +57,15 @@ record ChangeProposal(
      *
      * @throws MalformedException if it is malformed
      */
-    static ChangeProposal read(RequestReader in) {
-        long token = in.i64();
-        int flags = in.u8();
-        int limitMillis = in.i32(1, (int) Change.LONGEST.toMillis());
-        String type = in.text(NAME_BYTES);
-        Set<String> resources = new LinkedHashSet<>(in.each(RESOURCE_LIMIT, i -> i.text(NAME_BYTES)));
+    static ChangeProposal read(ByteReader in) {
+        long token = in.getLong();
+        int flags = in.getByte();
+        int limitMillis = in.getInt(1, (int) Change.LONGEST.toMillis());
+        String type = in.getText(NAME_BYTES);
+        Set<String> resources = new LinkedHashSet<>(in.getList(RESOURCE_LIMIT, i -> i.getText(NAME_BYTES)));
         Target target = readTarget(in);
         CommitRule rule = readRule(in);
-        ByteBuffer argument = in.rest();
+        ByteBuffer argument = in.getRestView();
         if (argument.remaining() > Change.ARGUMENT_LIMIT) {
             throw new MalformedException("argument of " + argument.remaining() + " bytes");
         }
@@ -77,23 +80,23 @@ record ChangeProposal(
                 argument);
     }
 
-    private static void write(RequestWriter out, Target target) {
+    private static void write(ByteWriter out, Target target) {
         if (target instanceof Target.Named named) {
-            out.u8(1).each(new TreeSet<>(named.names()), RequestWriter::text);
+            out.putByte(1).putList(new TreeSet<>(named.names()), ByteWriter::putText);
         } else if (target instanceof Target.Where where) {
-            out.u8(2).text(where.condition().toString());
+            out.putByte(2).putText(where.condition().toString());
         } else {
-            out.u8(0);
+            out.putByte(0);
         }
     }
 
-    private static Target readTarget(RequestReader in) {
-        int kind = in.u8();
+    private static Target readTarget(ByteReader in) {
+        int kind = in.getByte();
         try {
             return switch (kind) {
                 case 0 -> Target.all();
-                case 1 -> named(in.each(Target.NAME_COUNT_LIMIT, i -> i.text(NAME_BYTES)));
-                case 2 -> Target.where(in.text(TEXT_BYTES));
+                case 1 -> named(in.getList(Target.NAME_COUNT_LIMIT, i -> i.getText(NAME_BYTES)));
+                case 2 -> Target.where(in.getText(TEXT_BYTES));
                 default -> throw new MalformedException("target of kind " + kind);
             };
         } catch (IllegalArgumentException e) {
@@ -105,24 +108,24 @@ record ChangeProposal(
         return new Target.Named(new LinkedHashSet<>(names));
     }
 
-    private static void write(RequestWriter out, CommitRule rule) {
+    private static void write(ByteWriter out, CommitRule rule) {
         if (rule instanceof CommitRule.Named named) {
-            out.u8(3).text(named.name());
+            out.putByte(3).putText(named.name());
         } else if (rule instanceof CommitRule.AtLeast atLeast) {
-            out.u8(2).i32(atLeast.count());
+            out.putByte(2).putInt(atLeast.count());
         } else {
-            out.u8(rule instanceof CommitRule.Majority ? 1 : 0);
+            out.putByte(rule instanceof CommitRule.Majority ? 1 : 0);
         }
     }
 
-    private static CommitRule readRule(RequestReader in) {
-        int kind = in.u8();
+    private static CommitRule readRule(ByteReader in) {
+        int kind = in.getByte();
         try {
             return switch (kind) {
                 case 0 -> CommitRule.all();
                 case 1 -> CommitRule.majority();
-                case 2 -> CommitRule.atLeast(in.i32(1, Integer.MAX_VALUE));
-                case 3 -> CommitRule.named(in.text(NAME_BYTES));
+                case 2 -> CommitRule.atLeast(in.getInt(1, Integer.MAX_VALUE));
+                case 3 -> CommitRule.named(in.getText(NAME_BYTES));
                 default -> throw new MalformedException("rule of kind " + kind);
             };
         } catch (IllegalArgumentException e) {

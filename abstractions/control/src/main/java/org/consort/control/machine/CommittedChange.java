@@ -3,6 +3,8 @@ package org.consort.control.machine;
 import java.util.Optional;
 import org.consort.control.ChangeExecution;
 import org.consort.control.Decision;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * A committed change, kept for a handler that is registered later.
@@ -16,14 +18,15 @@ record CommittedChange(ChangeExecution execution, Optional<Decision> decision) {
         return 256 + execution.argument().remaining() + 256 * results;
     }
 
-    void write(RequestWriter out) {
+    void write(ByteWriter out) {
         ValueCodec.execution(out, execution);
-        out.u8(decision.isPresent() ? 1 : 0);
+        out.putByte(decision.isPresent() ? 1 : 0);
         decision.ifPresent(d -> ValueCodec.decision(out, d));
     }
 
-    static CommittedChange read(RequestReader in) {
+    static CommittedChange read(ByteReader in) {
         ChangeExecution execution = ValueCodec.execution(in);
-        return new CommittedChange(execution, in.u8() == 1 ? Optional.of(ValueCodec.decision(in)) : Optional.empty());
+        return new CommittedChange(
+                execution, in.getByte() == 1 ? Optional.of(ValueCodec.decision(in)) : Optional.empty());
     }
 }

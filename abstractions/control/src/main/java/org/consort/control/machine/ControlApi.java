@@ -25,6 +25,7 @@ import org.consort.control.Handler;
 import org.consort.control.History;
 import org.consort.control.HistoryHead;
 import org.consort.control.Result;
+import org.consort.spi.ByteWriter;
 
 /**
  * The {@link Control} that users call, on any thread and across all incarnations of the member. It turns calls into log
@@ -145,12 +146,12 @@ final class ControlApi implements Control {
                 change.target(),
                 change.rule(),
                 change.argument());
-        RequestWriter out = new RequestWriter(change.argument().remaining() + 256).u8(ControlStateMachine.CHANGE);
+        ByteWriter out = new ByteWriter(change.argument().remaining() + 256).putByte(ControlStateMachine.CHANGE);
         proposal.write(out);
         CompletableFuture<Conclusion> conclusion = at.context().future();
         registry.register(token, conclusion);
         var unused = at.context()
-                .submit(out.done(), Delivery.ATOMIC)
+                .submit(out.buffer(), Delivery.ATOMIC)
                 .thenAccept(outcome -> refusal(outcome)
                         .ifPresent(why -> registry.takeCaller(token).ifPresent(caller -> caller.complete(why))));
         return conclusion;

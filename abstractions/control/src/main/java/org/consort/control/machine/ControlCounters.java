@@ -1,11 +1,10 @@
 package org.consort.control.machine;
 
 import java.util.concurrent.atomic.LongAdder;
+import org.consort.models.ModelCounters;
 
-/** Counters for the statistics. Any thread. */
-final class ControlCounters {
-    final LongAdder malformed = new LongAdder();
-    final LongAdder refused = new LongAdder();
+/** The counters that this model adds. Any thread. */
+final class ControlCounters extends ModelCounters {
     final LongAdder committed = new LongAdder();
     final LongAdder rolledBack = new LongAdder();
     final LongAdder expired = new LongAdder();

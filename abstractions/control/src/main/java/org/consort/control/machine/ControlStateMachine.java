@@ -8,10 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Delivery;
 import org.consort.Member;
-import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.control.ChangeExecution;
@@ -19,12 +17,15 @@ import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Decision;
 import org.consort.control.Result;
+import org.consort.models.ModelStateMachine;
+import org.consort.models.Names;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides every change the same way at every member.
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <em>decided</em> by the first event after which its rule is certain: a tally, a view that loses a target, the verdict of a
  * registered function, or the expiry that any member submits when its timer fires. So every change is decided eventually.
  */
-final class ControlStateMachine implements StateMachine {
+final class ControlStateMachine extends ModelStateMachine<SavedState> {
 
     /** Kinds of entries: the first byte. */
     static final int INLINE = 1;
@@ -61,37 +62,21 @@ final class ControlStateMachine implements StateMachine {
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final ByteBuffer NO_RESULTS = ByteBuffer.allocate(0);
 
-    private final StateMachineContext context;
     private final LocalRegistry registry;
     private final ControlCounters counters;
-    private final MemberId self;
     private final HandlerRegistry handlerRegistry;
     private final HashChain chain;
-    private final AtomicReference<@Nullable SavedState> restored = new AtomicReference<>();
     private final Map<Long, PendingChange> pending = new TreeMap<>();
     private ConflictQueue<PendingChange> conflicts = new ConflictQueue<>(PendingChange::conflictsWith);
     private List<Member> members = List.of();
     private int pendingBytes;
-    private boolean serves;
 
     ControlStateMachine(StateMachineContext context, LocalRegistry registry, int historyRecords) {
-        this.context = context;
+        super(context, registry.counters());
         this.registry = registry;
         this.counters = registry.counters();
-        // group.self() changes when the next incarnation begins.
-        this.self = context.group().self();
         this.handlerRegistry = new HandlerRegistry(context, registry);
         this.chain = new HashChain(historyRecords);
-    }
-
-    /** Any thread. */
-    StateMachineContext context() {
-        return context;
-    }
-
-    /** Any thread. */
-    MemberId self() {
-        return self;
     }
 
     /** Any thread, for the methods that say so. */
@@ -105,22 +90,20 @@ final class ControlStateMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer apply(Entry entry) {
-        enter();
-        ByteBuffer payload = entry.payload();
-        try {
-            int kind = payload.hasRemaining() ? payload.get() & 0xff : -1;
-            return switch (kind) {
-                case INLINE -> inline(entry, payload);
-                case CHANGE -> open(entry, payload);
-                case EXPIRE -> expire(entry, new RequestReader(payload));
-                case VERDICT -> verdict(entry, new RequestReader(payload));
-                default -> throw new MalformedException("entry of kind " + kind);
-            };
-        } catch (MalformedException e) {
-            counters.malformed.increment();
-            return new RequestWriter(1).u8(BAD).done();
-        }
+    protected ByteBuffer execute(Entry entry, ByteReader in) {
+        int kind = in.getByte();
+        return switch (kind) {
+            case INLINE -> inline(entry, in);
+            case CHANGE -> open(entry, in.getRestView());
+            case EXPIRE -> expire(entry, in);
+            case VERDICT -> verdict(entry, in);
+            default -> throw new MalformedException("an entry of kind " + kind);
+        };
+    }
+
+    @Override
+    protected ByteBuffer malformed(String why) {
+        return new ByteWriter(1).putByte(BAD).buffer();
     }
 
     @Override
@@ -157,23 +140,22 @@ final class ControlStateMachine implements StateMachine {
         enter();
         PendingChange change = pending.get(token >>> 1);
         if (change != null && (token & 1) == 0) {
-            submit(new RequestWriter(16).u8(EXPIRE).i64(change.index()));
+            submit(new ByteWriter(16).putByte(EXPIRE).putLong(change.index()));
             // Repeat until it is decided: the entry may be rejected, or lost with the view.
-            context.callAfter(AGAIN_NANOS, token);
+            context().callAfter(AGAIN_NANOS, token);
         } else if (change != null && change.awaitsJudgement()) {
             judge(change);
         }
     }
 
     @Override
-    public Snapshot snapshot() {
-        enter();
+    protected Snapshot capture() {
         return new StateSnapshot(save(handlerRegistry.save()), handlerRegistry);
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
-        restored.set(SavedState.readFrom(in));
+    protected SavedState read(InputStream in) throws IOException {
+        return SavedState.readFrom(in);
     }
 
     @Override
@@ -192,12 +174,12 @@ final class ControlStateMachine implements StateMachine {
         return new SavedState(chain.tip(), chain.links(), members, open, handlers);
     }
 
-    private ByteBuffer inline(Entry entry, ByteBuffer payload) {
-        ByteBuffer whole = payload.duplicate();
-        String type = InlineChangeCodec.readType(payload);
-        Receipt receipt = new Receipt(entry.epoch(), entry.index());
+    private ByteBuffer inline(Entry entry, ByteReader in) {
+        ByteBuffer whole = in.copy().getRestView();
+        String type = Names.read(in);
+        Receipt receipt = receipt(entry);
         InlineChangeCodec.Done done =
-                handlerRegistry.inline(new ChangeExecution(type, payload.slice(), receipt, entry.sender()));
+                handlerRegistry.inline(new ChangeExecution(type, in.getRestView(), receipt, entry.sender()));
         chain.append(
                 new HashChain.Facts(receipt, entry.index(), type, entry.sender(), Decision.Outcome.COMMITTED),
                 whole,
@@ -207,40 +189,40 @@ final class ControlStateMachine implements StateMachine {
     }
 
     private ByteBuffer open(Entry entry, ByteBuffer payload) {
-        ChangeProposal proposal = ChangeProposal.read(new RequestReader(payload));
+        ChangeProposal proposal = ChangeProposal.read(ByteReader.of(payload));
         if (pending.size() >= Limits.PENDING
                 || pendingBytes + payload.remaining() > Limits.PENDING_BYTES
                 || payload.remaining() > Limits.ENTRY_BYTES) {
             counters.refused.increment();
-            return new RequestWriter(1).u8(BUSY).done();
+            return new ByteWriter(1).putByte(BUSY).buffer();
         }
-        Receipt receipt = new Receipt(entry.epoch(), entry.index());
+        Receipt receipt = receipt(entry);
         PendingChange change = new PendingChange(
                 receipt, entry.sender(), TargetAnswer.copy(payload), TargetResolver.of(proposal.target(), members));
         if (entry.isLocal()) {
             registry.takeCaller(proposal.token()).ifPresent(change::caller);
         }
         admit(change);
-        if (proposal.type().equals(HEADS) && change.openTargetOf(self).isPresent()) {
+        if (proposal.type().equals(HEADS) && change.openTargetOf(self()).isPresent()) {
             // Answer here and nowhere else: only at the change's own entry is the head the one to compare.
-            context.answer(change.index(), head());
+            context().answer(change.index(), head());
         }
         conclude(change, entry.index());
-        return new RequestWriter(1).u8(DONE).done();
+        return new ByteWriter(1).putByte(DONE).buffer();
     }
 
     private void admit(PendingChange change) {
         pending.put(change.index(), change);
         pendingBytes += change.entry().remaining();
-        context.callAfter(TimeUnit.MILLISECONDS.toNanos(change.proposal().limitMillis()), change.index() << 1);
+        context().callAfter(TimeUnit.MILLISECONDS.toNanos(change.proposal().limitMillis()), change.index() << 1);
         if (conflicts.add(change)) {
             start(change);
         }
     }
 
     private void start(PendingChange change) {
-        if (change.openTargetOf(self).isEmpty()) {
-            context.answer(change.index(), NOTHING);
+        if (change.openTargetOf(self()).isEmpty()) {
+            context().answer(change.index(), NOTHING);
             return;
         }
         if (change.proposal().type().equals(HEADS)) {
@@ -248,20 +230,18 @@ final class ControlStateMachine implements StateMachine {
         }
         handlerRegistry.prepare(
                 change,
-                answer -> context.execute(() -> {
+                answer -> context().execute(() -> {
                     // After a restore, the same index may belong to another change, which must not get this answer.
                     if (pending.get(change.index()) == change) {
-                        context.answer(change.index(), answer);
+                        context().answer(change.index(), answer);
                     }
                 }));
     }
 
     private ByteBuffer head() {
         HashChain.Tip tip = chain.tip();
-        return TargetAnswer.succeeded(new RequestWriter(40)
-                .i64(tip.count())
-                .rest(ByteBuffer.wrap(tip.hash()))
-                .done());
+        return TargetAnswer.succeeded(
+                new ByteWriter(40).putLong(tip.count()).putRaw(tip.hash()).buffer());
     }
 
     private void conclude(PendingChange change, long index) {
@@ -273,9 +253,9 @@ final class ControlStateMachine implements StateMachine {
         }
     }
 
-    private ByteBuffer expire(Entry entry, RequestReader in) {
-        long index = in.i64();
-        in.end();
+    private ByteBuffer expire(Entry entry, ByteReader in) {
+        long index = in.getLong();
+        in.atEnd();
         PendingChange change = pending.get(index);
         if (change != null) {
             boolean met = DecisionArithmetic.isMet(change.proposal().rule(), change.results());
@@ -284,10 +264,10 @@ final class ControlStateMachine implements StateMachine {
         return NOTHING;
     }
 
-    private ByteBuffer verdict(Entry entry, RequestReader in) {
-        long index = in.i64();
-        boolean commits = in.u8() == 1;
-        in.end();
+    private ByteBuffer verdict(Entry entry, ByteReader in) {
+        long index = in.getLong();
+        boolean commits = in.getByte() == 1;
+        in.atEnd();
         PendingChange change = pending.get(index);
         if (change != null && change.awaitsJudgement()) {
             decide(change, commits ? Decision.Outcome.COMMITTED : Decision.Outcome.ROLLED_BACK, entry.index());
@@ -299,16 +279,16 @@ final class ControlStateMachine implements StateMachine {
         if (change.proposal().rule() instanceof CommitRule.Named rule) {
             List<Result> results = change.results();
             registry.judgement(rule.name())
-                    .ifPresent(judgement -> context.work(() -> {
+                    .ifPresent(judgement -> context().work(() -> {
                         boolean commits = registry.judge(judgement, results);
-                        submit(new RequestWriter(16)
-                                .u8(VERDICT)
-                                .i64(change.index())
-                                .u8(commits ? 1 : 0));
+                        submit(new ByteWriter(16)
+                                .putByte(VERDICT)
+                                .putLong(change.index())
+                                .putByte(commits ? 1 : 0));
                     }));
         }
         // Try again later: the function may not be registered yet, and the verdict may be rejected.
-        context.callAfter(AGAIN_NANOS, change.index() << 1 | 1);
+        context().callAfter(AGAIN_NANOS, change.index() << 1 | 1);
     }
 
     private void decide(PendingChange change, Decision.Outcome outcome, long index) {
@@ -320,12 +300,12 @@ final class ControlStateMachine implements StateMachine {
         chain.append(
                 new HashChain.Facts(change.receipt(), index, type, change.origin(), outcome),
                 change.entry(),
-                new RequestWriter(256).each(results, ValueCodec::result).done());
+                new ByteWriter(256).putList(results, ValueCodec::result).buffer());
         count(outcome);
         if (!type.equals(HEADS)) {
             handlerRegistry.settle(change, decision);
         }
-        change.caller().ifPresent(c -> context.complete(() -> c.complete(new Conclusion.Decided(decision))));
+        change.caller().ifPresent(c -> context().complete(() -> c.complete(new Conclusion.Decided(decision))));
         ejectDiverged(change, results);
         conflicts.remove(change).forEach(this::start);
     }
@@ -334,10 +314,11 @@ final class ControlStateMachine implements StateMachine {
         if (change.proposal().ejects()) {
             results.stream()
                     .filter(r -> r.kind() == Result.Kind.DIVERGED)
-                    .forEach(r -> context.eject(
-                            r.member(),
-                            "its result of change " + change.receipt() + " of type '"
-                                    + change.proposal().type() + "' differs from that of most members"));
+                    .forEach(r -> context()
+                            .eject(
+                                    r.member(),
+                                    "its result of change " + change.receipt() + " of type '"
+                                            + change.proposal().type() + "' differs from that of most members"));
         }
     }
 
@@ -349,28 +330,19 @@ final class ControlStateMachine implements StateMachine {
         }
     }
 
-    /** Starts to serve, and takes over the state that {@link #restore} read on another thread. Called before anything else on the group's thread. */
-    private void enter() {
-        SavedState saved = restored.getAndSet(null);
-        if (serves && saved == null) {
-            return;
-        }
-        if (saved != null) {
+    @Override
+    protected void begin(Optional<SavedState> restored) {
+        restored.ifPresent(saved -> {
             pending.values()
                     .forEach(change ->
                             forget(change, "this member took over the group's state before it saw a decision"));
             members = saved.members();
             chain.restore(saved.tip(), saved.links());
             handlerRegistry.adopt(saved.types());
-        }
-        if (!serves) {
-            serves = true;
-            registry.serve(this);
-        }
+        });
+        registry.serve(this);
         handlerRegistry.begin();
-        if (saved != null) {
-            resume(saved.readPending());
-        }
+        restored.ifPresent(saved -> resume(saved.readPending()));
     }
 
     private void resume(List<PendingChange> open) {
@@ -387,12 +359,13 @@ final class ControlStateMachine implements StateMachine {
 
     private void forget(PendingChange change, String why) {
         change.caller()
-                .ifPresent(c -> context.complete(() -> c.complete(
-                        new Conclusion.Unknown(why + "; see the history of another member for its outcome"))));
+                .ifPresent(c -> context()
+                        .complete(() -> c.complete(
+                                new Conclusion.Unknown(why + "; see the history of another member for its outcome"))));
     }
 
-    private void submit(RequestWriter entry) {
+    private void submit(ByteWriter entry) {
         // The outcome doesn't matter: the timer submits again until the change is decided.
-        var unused = context.submit(entry.done(), Delivery.ATOMIC);
+        var unused = context().submit(entry.buffer(), Delivery.ATOMIC);
     }
 }

@@ -16,6 +16,7 @@ import org.consort.control.ChangeHandler;
 import org.consort.control.Decision;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
@@ -234,7 +235,7 @@ final class HandlerRegistry {
         Runnable take = () -> {
             try {
                 ByteBuffer bytes = resultOf(handler.snapshot());
-                state.complete(new RequestWriter(bytes.remaining()).rest(bytes).toArray());
+                state.complete(new ByteWriter(bytes.remaining()).putRaw(bytes).toBytes());
             } catch (Throwable e) {
                 counters.handlerFailures.increment();
                 state.completeExceptionally(e);

@@ -2,6 +2,8 @@ package org.consort.control.machine;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.consort.models.Names;
+import org.consort.spi.ByteWriter;
 
 /** Encodes inline changes. This is the fast path: only the type and the argument. */
 final class InlineChangeCodec {
@@ -12,32 +14,16 @@ final class InlineChangeCodec {
     record Done(boolean succeeded, ByteBuffer value) {
 
         ByteBuffer encode() {
-            return new RequestWriter(value.remaining() + 1)
-                    .u8(succeeded ? ControlStateMachine.DONE : ControlStateMachine.FAILED)
-                    .rest(value)
-                    .done();
+            return new ByteWriter(value.remaining() + 1)
+                    .putByte(succeeded ? ControlStateMachine.DONE : ControlStateMachine.FAILED)
+                    .putRaw(value)
+                    .buffer();
         }
     }
 
     static ByteBuffer encode(String type, ByteBuffer argument) {
-        byte[] name = type.getBytes(StandardCharsets.US_ASCII);
-        return new RequestWriter(argument.remaining() + name.length + 2)
-                .u8(ControlStateMachine.INLINE)
-                .u8(name.length)
-                .rest(ByteBuffer.wrap(name))
-                .rest(argument)
-                .done();
-    }
-
-    /** Reads the type and leaves the position at the argument. */
-    static String readType(ByteBuffer entry) {
-        int length = entry.hasRemaining() ? entry.get() & 0xff : 0;
-        if (length == 0 || length > entry.remaining()) {
-            throw new MalformedException("inline change without a type");
-        }
-        byte[] name = new byte[length];
-        entry.get(name);
-        return new String(name, StandardCharsets.US_ASCII);
+        ByteWriter out = new ByteWriter(argument.remaining() + type.length() + 2).putByte(ControlStateMachine.INLINE);
+        return Names.write(out, type).putRaw(argument).buffer();
     }
 
     static String reason(ByteBuffer value) {

@@ -14,46 +14,33 @@ import org.consort.control.Conclusion;
 import org.consort.control.DecisionFunction;
 import org.consort.control.Handler;
 import org.consort.control.Result;
-import org.jspecify.annotations.Nullable;
+import org.consort.models.ModelRegistry;
 
 /**
  * What one node keeps for a group across its state machines: registered handlers and rules, callers that wait for changes,
  * and the order in which user code runs. Any thread.
  */
-final class LocalRegistry {
+final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCounters> {
 
-    private final ControlCounters counters = new ControlCounters();
     private final HandlerExecutor executor = new HandlerExecutor();
     private final Map<String, RegisteredHandler> handlers = new ConcurrentHashMap<>();
     private final Map<String, DecisionFunction> judgements = new ConcurrentHashMap<>();
     private final Map<Long, CompletableFuture<Conclusion>> callers = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
-    private volatile @Nullable ControlStateMachine serving;
 
-    ControlCounters counters() {
-        return counters;
+    LocalRegistry() {
+        super(new ControlCounters());
+    }
+
+    /** The next state machine takes over the registered handlers, and is notified of later ones. */
+    @Override
+    protected void replaced(ControlStateMachine machine) {
+        machine.handlers().supersede();
     }
 
     /** Shared by all state machines, so the calls of the next one reach a handler after those of the previous one. */
     HandlerExecutor executor() {
         return executor;
-    }
-
-    /** Makes this the serving state machine. It takes over the registered handlers, and is notified of later ones. */
-    void serve(ControlStateMachine machine) {
-        ControlStateMachine before = serving;
-        serving = machine;
-        if (before != null) {
-            before.handlers().supersede();
-        }
-    }
-
-    /**
-     * The state machine with the latest known state of the group: that of the current incarnation, or of the previous one
-     * until the current one has adopted a state.
-     */
-    Optional<ControlStateMachine> serving() {
-        return Optional.ofNullable(serving);
     }
 
     /** See {@link org.consort.control.Control#register(String, Handler)}. */
@@ -108,7 +95,7 @@ final class LocalRegistry {
         try {
             return judgement.commits(results);
         } catch (Exception e) {
-            counters.handlerFailures.increment();
+            counters().handlerFailures.increment();
             return false;
         }
     }

@@ -15,6 +15,8 @@ import org.consort.control.CommitRule;
 import org.consort.control.Conclusion;
 import org.consort.control.Handler;
 import org.consort.control.Result;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** A change between its entry and its decision. Snapshots contain its replicated part; the rest is local to this member. */
 final class PendingChange {
@@ -39,7 +41,7 @@ final class PendingChange {
         this.receipt = receipt;
         this.origin = origin;
         this.entry = entry;
-        this.proposal = ChangeProposal.read(new RequestReader(entry));
+        this.proposal = ChangeProposal.read(ByteReader.of(entry));
         this.targets = List.copyOf(targets);
         this.ordinals = targets.stream()
                 .map(TargetState::ordinal)
@@ -130,17 +132,17 @@ final class PendingChange {
         preparer = Optional.of(handler);
     }
 
-    void write(RequestWriter out) {
-        out.i64(receipt.epoch()).i64(receipt.index());
-        ValueCodec.member(out, origin);
-        out.bytes(entry()).i32(targets.size());
+    void write(ByteWriter out) {
+        out.putLong(receipt.epoch()).putLong(receipt.index());
+        out.putId(origin);
+        out.putBytes(entry()).putInt(targets.size());
         targets.forEach(target -> target.write(out));
     }
 
-    static PendingChange read(RequestReader in) {
-        Receipt receipt = new Receipt(in.i64(), in.i64());
-        MemberId origin = ValueCodec.member(in);
-        ByteBuffer entry = ByteBuffer.wrap(in.array(Limits.ENTRY_BYTES));
-        return new PendingChange(receipt, origin, entry, in.each(Limits.TARGETS, TargetState::read));
+    static PendingChange read(ByteReader in) {
+        Receipt receipt = new Receipt(in.getLong(), in.getLong());
+        MemberId origin = in.getId();
+        ByteBuffer entry = ByteBuffer.wrap(in.getBytes(Limits.ENTRY_BYTES));
+        return new PendingChange(receipt, origin, entry, in.getList(Limits.TARGETS, TargetState::read));
     }
 }

@@ -1,7 +1,5 @@
 package org.consort.control.machine;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,11 +13,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.Member;
+import org.consort.models.ByteStreamReader;
+import org.consort.models.SnapshotFormat;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * The state of the state machine at one index: history, members, pending changes, handler states. Immutable.
  *
- * <p>Serialized as version, core, number of types, and for each type its description and its state. Each part is preceded by
+ * <p>Serialized as core, number of types, and for each type its description and its state. Each part is preceded by
  * its length.
  */
 record SavedState(
@@ -29,14 +32,16 @@ record SavedState(
         ByteBuffer pendingChanges,
         List<SavedHandlerState> types) {
 
-    private static final int VERSION = 1;
+    private static final SnapshotFormat FORMAT = new SnapshotFormat(ControlFactory.NAME, 0x43504331);
     private static final long HANDLER_SECONDS = 30;
 
     /** The replicated part: the same bytes at all members that keep the same number of records. */
     ByteBuffer core() {
-        RequestWriter out = new RequestWriter(4096 + pendingChanges.remaining() + 160 * links.size());
-        out.i64(tip.count()).rest(ByteBuffer.wrap(tip.hash())).each(links, ValueCodec::link);
-        return out.each(members, ValueCodec::viewMember).rest(pendingChanges).done();
+        ByteWriter out = new ByteWriter(4096 + pendingChanges.remaining() + 160 * links.size());
+        out.putLong(tip.count()).putRaw(tip.hash()).putList(links, ValueCodec::link);
+        return out.putList(members, ValueCodec::viewMember)
+                .putRaw(pendingChanges)
+                .buffer();
     }
 
     /**
@@ -45,17 +50,16 @@ record SavedState(
      * @throws IOException if the stream fails, or a handler does not return its state
      */
     void writeTo(OutputStream stream) throws IOException {
-        DataOutputStream out = new DataOutputStream(stream);
-        out.writeByte(VERSION);
-        section(out, core());
-        out.writeInt(types.size());
-        for (SavedHandlerState type : types) {
-            section(out, describe(type));
-            if (type.state().isPresent()) {
-                section(out, ByteBuffer.wrap(await(type.type(), type.state().get())));
+        FORMAT.write(stream, out -> {
+            out.putSection(core());
+            out.fields().putInt(types.size());
+            for (SavedHandlerState type : types) {
+                out.putSection(describe(type));
+                if (type.state().isPresent()) {
+                    out.putBytes(await(type.type(), type.state().get()));
+                }
             }
-        }
-        out.flush();
+        });
     }
 
     /**
@@ -64,32 +68,22 @@ record SavedState(
      * @throws IOException if it is truncated or malformed
      */
     static SavedState readFrom(InputStream stream) throws IOException {
-        DataInputStream in = new DataInputStream(stream);
-        int version = in.readUnsignedByte();
-        if (version != VERSION) {
-            throw new IOException(
-                    "snapshot of version " + version + " of peer-to-peer control; this member reads " + VERSION);
+        return FORMAT.read(stream, SavedState::read);
+    }
+
+    private static SavedState read(ByteStreamReader in) throws IOException {
+        ByteReader core = in.getSection(Limits.CORE_BYTES);
+        List<SavedHandlerState> types = new ArrayList<>();
+        HashChain.Tip tip = new HashChain.Tip(core.getLong(), ValueCodec.hash(core));
+        List<HashChain.Link> links = core.getList(Limits.RECORDS, ValueCodec::link);
+        checkLinks(tip, links);
+        List<Member> members = core.getList(Limits.TARGETS, ValueCodec::viewMember);
+        ByteBuffer pendingChanges = core.getRestView();
+        readPending(pendingChanges);
+        for (int left = in.count(Limits.TYPES); left > 0; left--) {
+            types.add(readType(in));
         }
-        try {
-            RequestReader core = new RequestReader(section(in, Limits.CORE_BYTES));
-            List<SavedHandlerState> types = new ArrayList<>();
-            HashChain.Tip tip = new HashChain.Tip(core.i64(), ValueCodec.hash(core));
-            List<HashChain.Link> links = core.each(Limits.RECORDS, ValueCodec::link);
-            checkLinks(tip, links);
-            List<Member> members = core.each(Limits.TARGETS, ValueCodec::viewMember);
-            ByteBuffer pendingChanges = core.rest();
-            readPending(pendingChanges);
-            int count = in.readInt();
-            if (count < 0 || count > Limits.TYPES) {
-                throw new MalformedException(count + " types");
-            }
-            for (int i = 0; i < count; i++) {
-                types.add(readType(in));
-            }
-            return new SavedState(tip, links, members, pendingChanges, types);
-        } catch (MalformedException e) {
-            throw new IOException("malformed snapshot of peer-to-peer control: " + e.getMessage(), e);
-        }
+        return new SavedState(tip, links, members, pendingChanges, types);
     }
 
     /** The pending changes, as new objects on each call. */
@@ -98,15 +92,15 @@ record SavedState(
     }
 
     static ByteBuffer writePending(Iterable<PendingChange> pending, int count) {
-        RequestWriter out = new RequestWriter(64).i32(count);
+        ByteWriter out = new ByteWriter(64).putInt(count);
         pending.forEach(p -> p.write(out));
-        return out.done();
+        return out.buffer();
     }
 
     private static List<PendingChange> readPending(ByteBuffer bytes) {
-        RequestReader in = new RequestReader(bytes);
-        List<PendingChange> pending = in.each(Limits.PENDING, PendingChange::read);
-        in.end();
+        ByteReader in = ByteReader.of(bytes);
+        List<PendingChange> pending = in.getList(Limits.PENDING, PendingChange::read);
+        in.atEnd();
         for (int i = 1; i < pending.size(); i++) {
             if (pending.get(i - 1).index() >= pending.get(i).index()) {
                 throw new MalformedException("changes out of order");
@@ -128,21 +122,20 @@ record SavedState(
     }
 
     private static ByteBuffer describe(SavedHandlerState type) {
-        RequestWriter out = new RequestWriter(64).text(type.type());
-        out.u8((type.state().isPresent() ? 1 : 0) | (type.missed() ? 2 : 0));
-        return out.each(type.backlog(), (o, committed) -> committed.write(o)).done();
+        ByteWriter out = new ByteWriter(64).putText(type.type());
+        out.putByte((type.state().isPresent() ? 1 : 0) | (type.missed() ? 2 : 0));
+        return out.putList(type.backlog(), (o, committed) -> committed.write(o)).buffer();
     }
 
-    private static SavedHandlerState readType(DataInputStream in) throws IOException {
-        RequestReader description = new RequestReader(section(in, 2 * Limits.BACKLOG_BYTES + Limits.ENTRY_BYTES));
-        String name = description.text(ChangeProposal.NAME_BYTES);
-        int flags = description.u8();
-        List<CommittedChange> backlog = description.each(Limits.BACKLOG_BYTES, CommittedChange::read);
-        description.end();
+    private static SavedHandlerState readType(ByteStreamReader in) throws IOException {
+        ByteReader description = in.getSection(2 * Limits.BACKLOG_BYTES + Limits.ENTRY_BYTES);
+        String name = description.getText(ChangeProposal.NAME_BYTES);
+        int flags = description.getByte();
+        List<CommittedChange> backlog = description.getList(Limits.BACKLOG_BYTES, CommittedChange::read);
+        description.atEnd();
         Optional<CompletableFuture<byte[]>> state = Optional.empty();
         if ((flags & 1) != 0) {
-            state = Optional.of(CompletableFuture.completedFuture(
-                    section(in, Limits.STATE_BYTES).array()));
+            state = Optional.of(CompletableFuture.completedFuture(in.getBytes(Limits.STATE_BYTES)));
         }
         return new SavedHandlerState(name, state, backlog, (flags & 2) != 0);
     }
@@ -166,23 +159,5 @@ record SavedState(
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while the state of '" + type + "' was written", e);
         }
-    }
-
-    private static void section(DataOutputStream out, ByteBuffer bytes) throws IOException {
-        out.writeInt(bytes.remaining());
-        out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
-    }
-
-    /** Allocates memory as the bytes arrive, not by the length that was claimed. */
-    private static ByteBuffer section(DataInputStream in, int limitBytes) throws IOException {
-        int length = in.readInt();
-        if (length < 0 || length > limitBytes) {
-            throw new MalformedException("part of " + length + " bytes; the limit is " + limitBytes);
-        }
-        byte[] bytes = in.readNBytes(length);
-        if (bytes.length < length) {
-            throw new MalformedException("part ends after " + bytes.length + " of " + length + " bytes");
-        }
-        return ByteBuffer.wrap(bytes);
     }
 }

@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import org.consort.MemberId;
 import org.consort.control.Handler;
 import org.consort.control.Result;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** A target's answer to a change, as a tally contains it: the result, its digest, or the reason why there is none. */
 final class TargetAnswer {
@@ -18,16 +20,19 @@ final class TargetAnswer {
     static ByteBuffer succeeded(ByteBuffer result) {
         boolean whole = result.remaining() <= Result.VALUE_LIMIT;
         ByteBuffer value = whole ? result : ByteBuffer.wrap(HashChain.sha256(result));
-        return new RequestWriter(value.remaining() + 1)
-                .u8(whole ? RESULT : DIGEST)
-                .rest(value)
-                .done();
+        return new ByteWriter(value.remaining() + 1)
+                .putByte(whole ? RESULT : DIGEST)
+                .putRaw(value)
+                .buffer();
     }
 
     static ByteBuffer failed(String reason) {
         byte[] text = reason.getBytes(StandardCharsets.UTF_8);
         ByteBuffer kept = ByteBuffer.wrap(text, 0, Math.min(text.length, Result.VALUE_LIMIT));
-        return new RequestWriter(kept.remaining() + 1).u8(FAILURE).rest(kept).done();
+        return new ByteWriter(kept.remaining() + 1)
+                .putByte(FAILURE)
+                .putRaw(kept)
+                .buffer();
     }
 
     /** Never throws: a malformed answer is a failed result, the same at every member. */
@@ -35,9 +40,9 @@ final class TargetAnswer {
         if (!answer.hasRemaining() || answer.remaining() > Result.VALUE_LIMIT + 1) {
             return failure(member, "the answer made no sense");
         }
-        RequestReader in = new RequestReader(answer);
-        int kind = in.u8();
-        ByteBuffer value = copy(in.rest());
+        ByteReader in = ByteReader.of(answer);
+        int kind = in.getByte();
+        ByteBuffer value = copy(in.getRestView());
         return switch (kind) {
             case RESULT, DIGEST -> new Result(member, Result.Kind.SUCCEEDED, value, "");
             case FAILURE -> failure(member, StandardCharsets.UTF_8.decode(value).toString());

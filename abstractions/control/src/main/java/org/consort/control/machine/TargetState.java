@@ -5,6 +5,8 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.control.Handler;
 import org.consort.control.Result;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** One target of a change, and its answer or loss. */
 final class TargetState {
@@ -55,18 +57,18 @@ final class TargetState {
                 : new Result(member, Result.Kind.NO_ANSWER, Handler.EMPTY, "no answer until the decision");
     }
 
-    void write(RequestWriter out) {
-        out.i32(ordinal).text(member.name()).i64(member.incarnation());
-        out.u8(answer.isPresent() ? 2 : lost ? 1 : 0);
-        answer.ifPresent(out::bytes);
+    void write(ByteWriter out) {
+        out.putInt(ordinal).putText(member.name()).putLong(member.incarnation());
+        out.putByte(answer.isPresent() ? 2 : lost ? 1 : 0);
+        answer.ifPresent(out::putBytes);
     }
 
-    static TargetState read(RequestReader in) {
-        int ordinal = in.i32(ABSENT, Integer.MAX_VALUE);
-        TargetState target = new TargetState(ordinal, ValueCodec.member(in));
-        int state = in.u8();
+    static TargetState read(ByteReader in) {
+        int ordinal = in.getInt(ABSENT, Integer.MAX_VALUE);
+        TargetState target = new TargetState(ordinal, in.getId());
+        int state = in.getByte();
         if (state == 2) {
-            target.answered(in.view(Result.VALUE_LIMIT * 2));
+            target.answered(in.getBytesView(Result.VALUE_LIMIT * 2));
         } else if (state == 1) {
             target.lost();
         }

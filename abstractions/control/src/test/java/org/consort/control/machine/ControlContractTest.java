@@ -10,6 +10,7 @@ import org.consort.control.CommitRule;
 import org.consort.control.Control;
 import org.consort.control.InlineHandler;
 import org.consort.control.Target;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
@@ -35,11 +36,11 @@ class ControlContractTest extends AbstractionContract {
         if (random.chance(0.1)) {
             return ByteBuffer.wrap(new byte[] {(byte) random.below(256), 1, 2});
         }
-        RequestWriter out = new RequestWriter(64).u8(ControlStateMachine.CHANGE);
+        ByteWriter out = new ByteWriter(64).putByte(ControlStateMachine.CHANGE);
         ChangeScope scope = new ChangeScope(VOTED, java.util.Set.of("r" + random.below(3)));
         new ChangeProposal(random.below(1000), false, false, 1000, scope, Target.all(), CommitRule.all(), argument)
                 .write(out);
-        return ByteBuffer.wrap(out.toArray());
+        return ByteBuffer.wrap(out.toBytes());
     }
 
     @Override

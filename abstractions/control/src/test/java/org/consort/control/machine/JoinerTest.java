@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.control.Change;
 import org.consort.control.Conclusion;
 import org.consort.control.Target;
+import org.consort.spi.ByteWriter;
 import org.junit.jupiter.api.Test;
 
 /** What a member that joins later adopts, and what handlers that are registered later get. */
@@ -179,10 +180,10 @@ class JoinerTest {
     }
 
     private byte[] entryOf(Change change) {
-        RequestWriter out = new RequestWriter(64).u8(ControlStateMachine.CHANGE);
+        ByteWriter out = new ByteWriter(64).putByte(ControlStateMachine.CHANGE);
         ChangeScope scope = new ChangeScope(change.type(), java.util.Set.of("r"));
         new ChangeProposal(1, true, false, 1000, scope, change.target(), change.rule(), change.argument()).write(out);
-        return out.toArray();
+        return out.toBytes();
     }
 
     private void both(String... arguments) {

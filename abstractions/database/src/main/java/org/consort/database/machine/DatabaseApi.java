@@ -31,6 +31,8 @@ import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
+import org.consort.models.DeclinedException;
+import org.consort.models.Names;
 
 /**
  * The {@link Database} that users call, on any thread and across all incarnations of the member. It turns calls into log
@@ -54,17 +56,17 @@ final class DatabaseApi implements Database {
 
     @Override
     public CompletableFuture<Reply<Long>> create(String table, long quotaBytes) {
-        return write(RequestCodec.create(TableNames.check(table), checkedQuota(quotaBytes)));
+        return write(RequestCodec.create(Names.check("table name", table), checkedQuota(quotaBytes)));
     }
 
     @Override
     public CompletableFuture<Reply<Long>> quota(String table, long quotaBytes) {
-        return write(RequestCodec.quota(TableNames.check(table), checkedQuota(quotaBytes)));
+        return write(RequestCodec.quota(Names.check("table name", table), checkedQuota(quotaBytes)));
     }
 
     @Override
     public CompletableFuture<Reply<Long>> drop(String table) {
-        return write(RequestCodec.drop(TableNames.check(table)));
+        return write(RequestCodec.drop(Names.check("table name", table)));
     }
 
     @Override
@@ -76,7 +78,7 @@ final class DatabaseApi implements Database {
 
     @Override
     public CompletableFuture<Reply<Long>> put(String table, Key key, byte[] value) {
-        ByteBuffer entry = RequestCodec.put(TableNames.check(table), checked(key), checked(value));
+        ByteBuffer entry = RequestCodec.put(Names.check("table name", table), checked(key), checked(value));
         return limit.allows(store(), table, key, value.length) ? write(entry) : full();
     }
 
@@ -86,13 +88,13 @@ final class DatabaseApi implements Database {
             throw new IllegalArgumentException("revision " + revision
                     + " of a row: use that of the row that was read, or 0 if the row must not exist");
         }
-        ByteBuffer entry = RequestCodec.putIf(TableNames.check(table), checked(key), revision, checked(value));
+        ByteBuffer entry = RequestCodec.putIf(Names.check("table name", table), checked(key), revision, checked(value));
         return limit.allows(store(), table, key, value.length) ? write(entry) : full();
     }
 
     @Override
     public CompletableFuture<Reply<Long>> delete(String table, Key key) {
-        return write(RequestCodec.delete(TableNames.check(table), checked(key)));
+        return write(RequestCodec.delete(Names.check("table name", table), checked(key)));
     }
 
     @Override
@@ -102,7 +104,7 @@ final class DatabaseApi implements Database {
 
     /** @param kind of the entry */
     CompletableFuture<Reply<CommitResult>> submit(int kind, Transaction transaction) {
-        transaction.steps().forEach(step -> TableNames.check(step.table()));
+        transaction.steps().forEach(step -> Names.check("table name", step.table()));
         return limit.allows(store(), transaction.steps())
                 ? submit(RequestCodec.transaction(kind, transaction), ResponseCodec::committed)
                 : full();
@@ -124,7 +126,7 @@ final class DatabaseApi implements Database {
     }
 
     CompletableFuture<Reply<LockHandle>> lock(LockRequest request, LockHold.Purpose purpose) {
-        request.scopes().forEach(scope -> TableNames.check(scope.table()));
+        request.scopes().forEach(scope -> Names.check("table name", scope.table()));
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return notYet();
@@ -170,7 +172,7 @@ final class DatabaseApi implements Database {
 
     @Override
     public CompletableFuture<Reply<Optional<Row>>> read(String table, Key key) {
-        TableNames.check(table);
+        Names.check("table name", table);
         checked(key);
         return linearizable(machine -> SnapshotReads.find(machine.state().store(), table, key));
     }
@@ -210,7 +212,7 @@ final class DatabaseApi implements Database {
 
     @Override
     public Registration watch(Watch watch, WatchListener listener) {
-        TableNames.check(watch.table());
+        Names.check("table name", watch.table());
         return registry.watchers().add(watch, requireNonNull(listener, "listener"));
     }
 

@@ -1,11 +1,10 @@
 package org.consort.database.machine;
 
 import java.util.concurrent.atomic.LongAdder;
+import org.consort.models.ModelCounters;
 
-/** Counters of this node, across all incarnations of its member. */
-final class DatabaseCounters {
-    final LongAdder refused = new LongAdder();
-    final LongAdder malformed = new LongAdder();
+/** The counters that this model adds. Any thread. */
+final class DatabaseCounters extends ModelCounters {
     final LongAdder deadlocks = new LongAdder();
     final LongAdder expired = new LongAdder();
     final LongAdder retries = new LongAdder();

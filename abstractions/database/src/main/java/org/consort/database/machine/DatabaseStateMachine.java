@@ -8,9 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Delivery;
-import org.consort.MemberId;
+import org.consort.ErrorCode;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.View;
@@ -18,11 +17,15 @@ import org.consort.database.DatabaseError;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.database.TableInfo;
+import org.consort.models.DeclinedException;
+import org.consort.models.ModelStateMachine;
+import org.consort.models.Names;
+import org.consort.models.Responses;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the entries of the log, the same at every member. Each request is executed completely or not at all.
@@ -31,31 +34,21 @@ import org.jspecify.annotations.Nullable;
  * the next tick 100 ms after it has applied the last one. So the log's time is never faster than that member's clock, it
  * stops while nobody can write, and nothing expires earlier than promised.
  */
-final class DatabaseStateMachine implements StateMachine {
+final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.TICK_MILLIS);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final StateMachineContext context;
     private final LocalRegistry registry;
-    private final MemberId self;
-    private final AtomicReference<@Nullable DatabaseState> restored = new AtomicReference<>();
     private volatile DatabaseState state = DatabaseState.empty();
     private long epoch;
     private long line;
-    private boolean serves;
     private boolean isOldest;
     private long armed = -1;
 
     DatabaseStateMachine(StateMachineContext context, LocalRegistry registry) {
-        this.context = context;
+        super(context, registry.counters());
         this.registry = registry;
-        this.self = context.group().self();
-    }
-
-    /** Any thread. */
-    StateMachineContext context() {
-        return context;
     }
 
     /** The current state. Any thread, but only the group's thread may use its locks. */
@@ -69,27 +62,21 @@ final class DatabaseStateMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer apply(Entry entry) {
-        enter();
-        epoch = entry.epoch();
-        try {
-            RequestReader in = new RequestReader(entry.payload());
-            return act(in.u8(), entry, in);
-        } catch (DeclinedException declined) {
-            registry.counters().refused.increment();
-            if (declined.reason() == DatabaseError.DEADLOCK) {
-                registry.counters().deadlocks.increment();
-            }
-            return entry.isLocal() ? ResponseCodec.refused(declined.reason(), declined.detail()) : NOTHING;
-        } catch (MalformedException e) {
-            registry.counters().malformed.increment();
-            return entry.isLocal()
-                    ? ResponseCodec.refused(DatabaseError.MALFORMED, String.valueOf(e.getMessage()))
-                    : NOTHING;
+    protected void declined(ErrorCode reason) {
+        if (reason == DatabaseError.DEADLOCK) {
+            registry.counters().deadlocks.increment();
         }
     }
 
-    private ByteBuffer act(int kind, Entry entry, RequestReader in) {
+    @Override
+    protected ByteBuffer malformed(String why) {
+        return Responses.refused(DatabaseError.MALFORMED, why);
+    }
+
+    @Override
+    protected ByteBuffer execute(Entry entry, ByteReader in) {
+        epoch = entry.epoch();
+        int kind = in.getByte();
         return switch (kind) {
             case RequestCodec.PUT_ONE -> put(entry, in, false);
             case RequestCodec.PUT_IF -> put(entry, in, true);
@@ -109,11 +96,11 @@ final class DatabaseStateMachine implements StateMachine {
         };
     }
 
-    private ByteBuffer put(Entry entry, RequestReader in, boolean conditional) {
-        Table table = state.store().directory().find(in.name());
-        byte[] key = in.key(1);
-        long expected = conditional ? in.i64() : -1;
-        byte[] value = in.rest(Limits.VALUE_BYTES);
+    private ByteBuffer put(Entry entry, ByteReader in, boolean conditional) {
+        Table table = state.store().directory().find(Names.readView(in));
+        byte[] key = Fields.key(in, 1);
+        long expected = conditional ? in.getLong() : -1;
+        byte[] value = in.getRest(Limits.VALUE_BYTES);
         RowVersions versions = state.store().versions(table, key);
         RowVersion row = versions == null ? null : versions.row();
         if (conditional && (row == null ? 0 : row.revision) != expected) {
@@ -126,10 +113,10 @@ final class DatabaseStateMachine implements StateMachine {
         return published(entry);
     }
 
-    private ByteBuffer delete(Entry entry, RequestReader in) {
-        Table table = state.store().directory().find(in.name());
-        byte[] key = in.key(1);
-        in.done();
+    private ByteBuffer delete(Entry entry, ByteReader in) {
+        Table table = state.store().directory().find(Names.readView(in));
+        byte[] key = Fields.key(in, 1);
+        in.atEnd();
         state.locks().checkWrite(table, key, Optional.empty());
         RowVersions versions = state.store().versions(table, key);
         if (versions != null && versions.row() != null) {
@@ -144,12 +131,12 @@ final class DatabaseStateMachine implements StateMachine {
         return NOTHING;
     }
 
-    private ByteBuffer transaction(Entry entry, RequestReader in, boolean yields) {
+    private ByteBuffer transaction(Entry entry, ByteReader in, boolean yields) {
         Optional<LockHold> lock = Optional.empty();
         boolean unlocks = false;
-        if (in.flag()) {
-            lock = Optional.of(state.locks().held(in.grant(), entry.sender()));
-            unlocks = in.flag();
+        if (in.getFlag()) {
+            lock = Optional.of(state.locks().held(Fields.grant(in), entry.sender()));
+            unlocks = in.getFlag();
         }
         List<TransactionExecutor.Found> found = new TransactionExecutor(state, lock, entry.index()).run(in, yields);
         registry.watchers().wake(this);
@@ -160,12 +147,12 @@ final class DatabaseStateMachine implements StateMachine {
         return entry.isLocal() ? ResponseCodec.rows(found) : NOTHING;
     }
 
-    private ByteBuffer create(Entry entry, RequestReader in) {
-        ByteBuffer name = in.name();
-        long quota = in.i64(1, TableInfo.QUOTA_LIMIT);
-        in.done();
+    private ByteBuffer create(Entry entry, ByteReader in) {
+        ByteBuffer name = Names.readView(in);
+        long quota = in.getLong(1, TableInfo.QUOTA_LIMIT);
+        in.atEnd();
         String text = StandardCharsets.US_ASCII.decode(name.duplicate()).toString();
-        if (!TableNames.isName(text)) {
+        if (!Names.isName(text)) {
             throw new MalformedException("invalid name of a table");
         }
         TableDirectory directory = state.store().directory();
@@ -181,17 +168,17 @@ final class DatabaseStateMachine implements StateMachine {
         return NOTHING;
     }
 
-    private ByteBuffer quota(RequestReader in) {
-        Table table = state.store().directory().find(in.name());
-        long quota = in.i64(1, TableInfo.QUOTA_LIMIT);
-        in.done();
+    private ByteBuffer quota(ByteReader in) {
+        Table table = state.store().directory().find(Names.readView(in));
+        long quota = in.getLong(1, TableInfo.QUOTA_LIMIT);
+        in.atEnd();
         table.quota = quota;
         return NOTHING;
     }
 
-    private ByteBuffer drop(Entry entry, RequestReader in) {
-        Table table = state.store().directory().find(in.name());
-        in.done();
+    private ByteBuffer drop(Entry entry, ByteReader in) {
+        Table table = state.store().directory().find(Names.readView(in));
+        in.atEnd();
         if (!table.scopes.isEmpty()) {
             throw new DeclinedException(
                     DatabaseError.LOCKED,
@@ -209,19 +196,21 @@ final class DatabaseStateMachine implements StateMachine {
         return NOTHING;
     }
 
-    private ByteBuffer lock(Entry entry, RequestReader in) {
-        long token = in.i64();
-        long lease = in.i64(0, Limits.MILLIS);
-        long timeout = in.i64(-1, Limits.MILLIS);
-        long owner = in.flag() ? state.locks().held(in.grant(), entry.sender()).owner() : entry.index();
+    private ByteBuffer lock(Entry entry, ByteReader in) {
+        long token = in.getLong();
+        long lease = in.getLong(0, Limits.MILLIS);
+        long timeout = in.getLong(-1, Limits.MILLIS);
+        long owner = in.getFlag()
+                ? state.locks().held(Fields.grant(in), entry.sender()).owner()
+                : entry.index();
         LockHold hold = new LockHold(entry.index(), owner, entry.sender());
-        hold.purpose = LockHold.Purpose.of(in.u8());
+        hold.purpose = LockHold.Purpose.of(in.getByte());
         hold.lease = lease == 0 ? 0 : Limits.ticks(lease);
         hold.deadline = timeout > 0 ? state.store().ticks() + Limits.ticks(timeout) : 0;
-        for (int left = in.i32(1, LockRequest.SCOPES); left > 0; left--) {
+        for (int left = in.getInt(1, LockRequest.SCOPES); left > 0; left--) {
             hold.scopes().add(scope(hold, in));
         }
-        in.done();
+        in.atEnd();
         state.locks().request(hold, receipt(entry), timeout != 0, state.store().ticks());
         arm();
         if (hold.isHeld()) {
@@ -231,40 +220,40 @@ final class DatabaseStateMachine implements StateMachine {
             hold.caller = registry.takeCaller(token);
             hold.caller.ifPresent(caller -> registry.orphans().releaseIfGivenUp(hold.lock(), caller));
         }
-        return ResponseCodec.waiting();
+        return Responses.waiting();
     }
 
-    private LockScope scope(LockHold hold, RequestReader in) {
-        Table table = state.store().directory().find(in.name());
-        byte[] from = in.key(0);
-        Optional<byte[]> to = in.end();
-        boolean exclusive = in.flag();
+    private LockScope scope(LockHold hold, ByteReader in) {
+        Table table = state.store().directory().find(Names.readView(in));
+        byte[] from = Fields.key(in, 0);
+        Optional<byte[]> to = Fields.rangeEnd(in);
+        boolean exclusive = in.getFlag();
         if (to.isPresent() && !TransactionExecutor.isIn(from, from, to)) {
             throw new MalformedException("a range that ends before it begins");
         }
         return new LockScope(hold, table, from, to, exclusive);
     }
 
-    private ByteBuffer unlock(Entry entry, RequestReader in) {
-        LockHold hold = state.locks().held(in.grant(), entry.sender());
-        in.done();
+    private ByteBuffer unlock(Entry entry, ByteReader in) {
+        LockHold hold = state.locks().held(Fields.grant(in), entry.sender());
+        in.atEnd();
         release(List.of(hold), receipt(entry));
         return NOTHING;
     }
 
-    private ByteBuffer renew(Entry entry, RequestReader in) {
-        LockHold hold = state.locks().held(in.grant(), entry.sender());
-        long lease = in.i64(1, Limits.MILLIS);
-        in.done();
+    private ByteBuffer renew(Entry entry, ByteReader in) {
+        LockHold hold = state.locks().held(Fields.grant(in), entry.sender());
+        long lease = in.getLong(1, Limits.MILLIS);
+        in.atEnd();
         state.locks().renew(hold, Limits.ticks(lease), state.store().ticks());
         arm();
         return NOTHING;
     }
 
     /** Removes a lock or request of the sender for which no caller waits any more. Only the sender knows whether one does. */
-    private ByteBuffer abandon(Entry entry, RequestReader in) {
-        long lock = in.i64();
-        in.done();
+    private ByteBuffer abandon(Entry entry, ByteReader in) {
+        long lock = in.getLong();
+        in.atEnd();
         release(
                 state.locks().all().stream()
                         .filter(hold -> hold.lock() == lock && hold.member().equals(entry.sender()))
@@ -273,9 +262,9 @@ final class DatabaseStateMachine implements StateMachine {
         return NOTHING;
     }
 
-    private ByteBuffer tick(Entry entry, RequestReader in) {
-        long number = in.i64();
-        in.done();
+    private ByteBuffer tick(Entry entry, ByteReader in) {
+        long number = in.getLong();
+        in.atEnd();
         // Two members may have submitted the same tick, each when it was the oldest.
         if (number == state.store().ticks() + 1) {
             state.store().tick(entry.index());
@@ -293,9 +282,9 @@ final class DatabaseStateMachine implements StateMachine {
                 DatabaseError.TIMED_OUT, hold + " was not granted before its timeout: another lock still blocks it");
     }
 
-    private ByteBuffer compact(RequestReader in) {
-        long revision = in.i64(0, Long.MAX_VALUE);
-        in.done();
+    private ByteBuffer compact(ByteReader in) {
+        long revision = in.getLong(0, Long.MAX_VALUE);
+        in.atEnd();
         RowStore store = state.store();
         store.history().compact(Math.min(revision, store.revision()));
         return NOTHING;
@@ -317,7 +306,7 @@ final class DatabaseStateMachine implements StateMachine {
 
     private void tell(LockHold hold, Reply<LockHandle> reply) {
         hold.caller.ifPresent(
-                caller -> context.complete(() -> registry.orphans().answer(caller, reply)));
+                caller -> context().complete(() -> registry.orphans().answer(caller, reply)));
         hold.caller = Optional.empty();
     }
 
@@ -326,7 +315,7 @@ final class DatabaseStateMachine implements StateMachine {
         line = view.line();
         enter();
         registry.watchers().follow(line);
-        isOldest = view.oldest().id().equals(self);
+        isOldest = view.oldest().id().equals(self());
         armed = -1;
         release(state.locks().of(member -> !view.contains(member)), new Receipt(epoch, view.index()));
         arm();
@@ -337,7 +326,7 @@ final class DatabaseStateMachine implements StateMachine {
         long ticks = state.store().ticks();
         if (isOldest && armed != ticks && isTimed()) {
             armed = ticks;
-            context.callAfter(TICK_NANOS, ticks);
+            context().callAfter(TICK_NANOS, ticks);
         }
     }
 
@@ -352,8 +341,8 @@ final class DatabaseStateMachine implements StateMachine {
             registry.orphans().again();
         } else if (isOldest && token == state.store().ticks() && isTimed()) {
             // The outcome doesn't matter: the timer submits the tick again until it is in the log.
-            var unused = context.submit(RequestCodec.tick(token + 1), Delivery.ATOMIC);
-            context.callAfter(AGAIN_NANOS, token);
+            var unused = context().submit(RequestCodec.tick(token + 1), Delivery.ATOMIC);
+            context().callAfter(AGAIN_NANOS, token);
         } else if (token == armed) {
             armed = -1;
         }
@@ -376,36 +365,27 @@ final class DatabaseStateMachine implements StateMachine {
     }
 
     @Override
-    public Snapshot snapshot() {
-        enter();
+    protected Snapshot capture() {
         return new StateSnapshot(state, epoch);
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
+    protected DatabaseState read(InputStream in) throws IOException {
         long heap = Runtime.getRuntime().maxMemory();
-        restored.set(new StateReader(in, read -> registry.makeRoom(read, heap)).read());
+        return StateSnapshot.FORMAT.read(
+                in, content -> new StateReader(content, read -> registry.makeRoom(read, heap)).read());
     }
 
-    /** Starts to serve, and takes over the state that {@link #restore} read on another thread. Called before anything else on the group's thread. */
-    private void enter() {
-        if (serves && restored.get() == null) {
-            return;
-        }
-        DatabaseState saved = restored.getAndSet(null);
-        if (saved != null) {
+    @Override
+    protected void begin(Optional<DatabaseState> restored) {
+        restored.ifPresent(saved -> {
             stop();
             state = saved;
             epoch = saved.epoch();
             armed = -1;
-        }
-        serves = true;
+        });
         registry.serve(this);
         registry.watchers().begin(this, line);
-        registry.orphans().begin(state.locks().all(), self);
-    }
-
-    private static Receipt receipt(Entry entry) {
-        return new Receipt(entry.epoch(), entry.index());
+        registry.orphans().begin(state.locks().all(), self());
     }
 }

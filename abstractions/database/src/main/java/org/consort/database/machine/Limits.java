@@ -9,9 +9,6 @@ final class Limits {
     /** Maximum number of tables. */
     static final int TABLES = 1024;
 
-    /** Maximum length of a table's name, in bytes. */
-    static final int NAME_BYTES = 64;
-
     /** Maximum number of locks that are held or waited for. */
     static final int LOCKS = 1 << 14;
 

@@ -5,28 +5,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Reply;
 import org.consort.database.LockHandle;
-import org.jspecify.annotations.Nullable;
+import org.consort.models.ModelRegistry;
 
 /** What this node keeps across the incarnations of its member: the serving state machine, callers that wait for locks, and watches. Thread-safe. */
-final class LocalRegistry {
+final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCounters> {
 
-    private final AtomicReference<@Nullable DatabaseStateMachine> serving = new AtomicReference<>();
     private final Map<Long, CompletableFuture<Reply<LockHandle>>> callers = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
     private final Watchers watchers = new Watchers(this);
     private final OrphanedLocks orphans = new OrphanedLocks(this);
-    private final DatabaseCounters counters = new DatabaseCounters();
 
-    void serve(DatabaseStateMachine machine) {
-        serving.set(machine);
-    }
-
-    /** The state machine that applies the log, or the last one that did; empty before the first. */
-    Optional<DatabaseStateMachine> serving() {
-        return Optional.ofNullable(serving.get());
+    LocalRegistry() {
+        super(new DatabaseCounters());
     }
 
     /**
@@ -37,7 +29,7 @@ final class LocalRegistry {
      * @param heapBytes maximum heap size of this JVM
      */
     void makeRoom(long comingBytes, long heapBytes) {
-        DatabaseStateMachine last = serving.get();
+        DatabaseStateMachine last = serving().orElse(null);
         if (last != null
                 && !last.state().isEmptied()
                 && last.state().store().heapBytes() + comingBytes > heapBytes / 4) {
@@ -51,10 +43,6 @@ final class LocalRegistry {
 
     OrphanedLocks orphans() {
         return orphans;
-    }
-
-    DatabaseCounters counters() {
-        return counters;
     }
 
     /** Registers a caller that waits for a lock, and returns its token. */

@@ -8,6 +8,7 @@ import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.Reply;
 import org.consort.database.LockHandle;
+import org.consort.spi.MalformedException;
 
 /** A request for locks, which is granted or waits. Group's thread. */
 final class LockHold implements Comparable<LockHold> {

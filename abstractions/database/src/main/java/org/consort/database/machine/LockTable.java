@@ -20,6 +20,7 @@ import org.consort.database.DatabaseError;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
+import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
 /**

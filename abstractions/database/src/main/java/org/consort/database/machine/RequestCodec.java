@@ -7,6 +7,8 @@ import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
+import org.consort.models.Names;
+import org.consort.spi.ByteWriter;
 
 /** Encodes requests as log entries; the first byte is the kind of request. {@link DatabaseStateMachine} reads them. */
 final class RequestCodec {
@@ -43,61 +45,64 @@ final class RequestCodec {
     private RequestCodec() {}
 
     static ByteBuffer put(String table, Key key, byte[] value) {
-        return row(PUT_ONE, table, key, value.length).raw(value).done();
+        return row(PUT_ONE, table, key, value.length).putRaw(value).buffer();
     }
 
     static ByteBuffer putIf(String table, Key key, long revision, byte[] value) {
         return row(PUT_IF, table, key, value.length + 8)
-                .i64(revision)
-                .raw(value)
-                .done();
+                .putLong(revision)
+                .putRaw(value)
+                .buffer();
     }
 
     static ByteBuffer delete(String table, Key key) {
-        return row(DELETE_ONE, table, key, 0).done();
+        return row(DELETE_ONE, table, key, 0).buffer();
     }
 
-    private static RequestWriter row(int kind, String table, Key key, int more) {
-        return new RequestWriter(4 + table.length() + key.length() + more)
-                .u8(kind)
-                .name(table)
-                .key(key);
+    private static ByteWriter row(int kind, String table, Key key, int more) {
+        return row(new ByteWriter(4 + table.length() + key.length() + more), kind, table, key);
+    }
+
+    private static ByteWriter row(ByteWriter out, int kind, String table, Key key) {
+        return Fields.putKey(table(out, kind, table), key);
+    }
+
+    private static ByteWriter table(ByteWriter out, int kind, String table) {
+        return Names.write(out.putByte(kind), table);
     }
 
     static ByteBuffer create(String table, long quotaBytes) {
-        return new RequestWriter(80).u8(CREATE).name(table).i64(quotaBytes).done();
+        return table(new ByteWriter(80), CREATE, table).putLong(quotaBytes).buffer();
     }
 
     static ByteBuffer quota(String table, long quotaBytes) {
-        return new RequestWriter(80).u8(QUOTA).name(table).i64(quotaBytes).done();
+        return table(new ByteWriter(80), QUOTA, table).putLong(quotaBytes).buffer();
     }
 
     static ByteBuffer drop(String table) {
-        return new RequestWriter(80).u8(DROP).name(table).done();
+        return table(new ByteWriter(80), DROP, table).buffer();
     }
 
     static ByteBuffer compact(long revision) {
-        return new RequestWriter(16).u8(COMPACT).i64(revision).done();
+        return new ByteWriter(16).putByte(COMPACT).putLong(revision).buffer();
     }
 
     static ByteBuffer unlock(LockHandle grant) {
-        return new RequestWriter(32).u8(UNLOCK).grant(grant).done();
+        return Fields.putGrant(new ByteWriter(32).putByte(UNLOCK), grant).buffer();
     }
 
     static ByteBuffer renew(LockHandle grant, Duration lease) {
-        return new RequestWriter(40)
-                .u8(RENEW)
-                .grant(grant)
-                .i64(lease.toMillis())
-                .done();
+        return Fields.putGrant(new ByteWriter(40).putByte(RENEW), grant)
+                .putLong(lease.toMillis())
+                .buffer();
     }
 
     static ByteBuffer tick(long number) {
-        return new RequestWriter(16).u8(TICK).i64(number).done();
+        return new ByteWriter(16).putByte(TICK).putLong(number).buffer();
     }
 
     static ByteBuffer abandon(long lock) {
-        return new RequestWriter(16).u8(ABANDON).i64(lock).done();
+        return new ByteWriter(16).putByte(ABANDON).putLong(lock).buffer();
     }
 
     /**
@@ -107,17 +112,18 @@ final class RequestCodec {
      * @param purpose of the lock
      */
     static ByteBuffer lock(long token, LockRequest request, LockHold.Purpose purpose) {
-        RequestWriter out =
-                new RequestWriter(64 + 64 * request.scopes().size()).u8(LOCK).i64(token);
-        out.i64(request.lease().map(Duration::toMillis).orElse(0L));
-        out.i64(request.timeout().map(Duration::toMillis).orElse(-1L));
-        out.flag(request.with().isPresent());
-        request.with().ifPresent(out::grant);
-        out.u8(purpose.ordinal());
-        out.i32(request.scopes().size());
+        ByteWriter out =
+                new ByteWriter(64 + 64 * request.scopes().size()).putByte(LOCK).putLong(token);
+        out.putLong(request.lease().map(Duration::toMillis).orElse(0L));
+        out.putLong(request.timeout().map(Duration::toMillis).orElse(-1L));
+        out.putFlag(request.with().isPresent());
+        request.with().ifPresent(grant -> Fields.putGrant(out, grant));
+        out.putByte(purpose.ordinal());
+        out.putInt(request.scopes().size());
         request.scopes()
-                .forEach(scope -> out.name(scope.table()).range(scope.range()).flag(scope.exclusive()));
-        return out.done();
+                .forEach(scope -> Fields.putRange(Names.write(out, scope.table()), scope.range())
+                        .putFlag(scope.exclusive()));
+        return out.buffer();
     }
 
     static ByteBuffer transaction(Transaction transaction) {
@@ -125,32 +131,32 @@ final class RequestCodec {
     }
 
     static ByteBuffer transaction(int kind, Transaction transaction) {
-        RequestWriter out = new RequestWriter(64 * transaction.steps().size()).u8(kind);
-        out.flag(transaction.lock().isPresent());
-        transaction.lock().ifPresent(grant -> out.grant(grant).flag(transaction.unlocks()));
-        out.i32(transaction.steps().size());
+        ByteWriter out = new ByteWriter(64 * transaction.steps().size()).putByte(kind);
+        out.putFlag(transaction.lock().isPresent());
+        transaction.lock().ifPresent(grant -> Fields.putGrant(out, grant).putFlag(transaction.unlocks()));
+        out.putInt(transaction.steps().size());
         transaction.steps().forEach(step -> step(out, step));
-        return out.done();
+        return out.buffer();
     }
 
-    private static void step(RequestWriter out, TransactionStep step) {
+    private static void step(ByteWriter out, TransactionStep step) {
         if (step instanceof TransactionStep.IfRevision s) {
-            out.u8(IF_REVISION).name(s.table()).key(s.key()).i64(s.revision());
+            row(out, IF_REVISION, s.table(), s.key()).putLong(s.revision());
         } else if (step instanceof TransactionStep.IfValue s) {
-            out.u8(IF_VALUE).name(s.table()).key(s.key()).array(s.value());
+            row(out, IF_VALUE, s.table(), s.key()).putBytes(s.value());
         } else if (step instanceof TransactionStep.IfUnchanged s) {
-            out.u8(IF_UNCHANGED).name(s.table()).range(s.range()).i64(s.since());
+            Fields.putRange(table(out, IF_UNCHANGED, s.table()), s.range()).putLong(s.since());
         } else if (step instanceof TransactionStep.Put s) {
             long millis = s.timeToLive().map(Duration::toMillis).orElse(0L);
-            out.u8(PUT).name(s.table()).key(s.key()).i64(millis).array(s.value());
+            row(out, PUT, s.table(), s.key()).putLong(millis).putBytes(s.value());
         } else if (step instanceof TransactionStep.Delete s) {
-            out.u8(DELETE).name(s.table()).key(s.key());
+            row(out, DELETE, s.table(), s.key());
         } else if (step instanceof TransactionStep.DeleteRange s) {
-            out.u8(DELETE_RANGE).name(s.table()).range(s.range());
+            Fields.putRange(table(out, DELETE_RANGE, s.table()), s.range());
         } else if (step instanceof TransactionStep.Add s) {
-            out.u8(ADD).name(s.table()).key(s.key()).i64(s.delta()).i64(s.least());
+            row(out, ADD, s.table(), s.key()).putLong(s.delta()).putLong(s.least());
         } else if (step instanceof TransactionStep.Get s) {
-            out.u8(GET).name(s.table()).key(s.key());
+            row(out, GET, s.table(), s.key());
         }
     }
 }

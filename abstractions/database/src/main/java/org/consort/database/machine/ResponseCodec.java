@@ -14,6 +14,9 @@ import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
+import org.consort.models.Responses;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.StateMachine;
 
 /**
@@ -22,50 +25,29 @@ import org.consort.spi.model.StateMachine;
  */
 final class ResponseCodec {
 
-    private static final int REFUSED = 0;
-    private static final int ROWS = 1;
-    private static final int WAITING = 2;
-    private static final int DETAIL_BYTES = 1 << 16;
+    private static final int ROWS = Responses.FIRST_OWN_KIND;
 
-    /** Thousands of locks may block a request; naming the first ones is enough. */
-    private static final int DETAIL_CHARS = 1000;
-
-    private static final ByteBuffer WAITS =
-            ByteBuffer.wrap(new byte[] {WAITING}).asReadOnlyBuffer();
     private static final DatabaseError[] REASONS = DatabaseError.values();
 
     private ResponseCodec() {}
-
-    static ByteBuffer refused(DatabaseError reason, String detail) {
-        String told = detail.length() > DETAIL_CHARS ? detail.substring(0, DETAIL_CHARS) + " ..." : detail;
-        return new RequestWriter(2 + told.length())
-                .u8(REFUSED)
-                .u8(reason.ordinal())
-                .text(told)
-                .done();
-    }
-
-    static ByteBuffer waiting() {
-        return WAITS.duplicate();
-    }
 
     static ByteBuffer rows(List<TransactionExecutor.Found> rows) {
         if (rows.isEmpty()) {
             return StateMachine.NOTHING;
         }
-        RequestWriter out = new RequestWriter(64 * rows.size()).u8(ROWS).i32(rows.size());
+        ByteWriter out = new ByteWriter(64 * rows.size()).putByte(ROWS).putInt(rows.size());
         for (TransactionExecutor.Found row : rows) {
             byte[] value = row.value();
-            out.key(row.key()).flag(value != null);
+            Fields.putKey(out, row.key()).putFlag(value != null);
             if (value != null) {
-                out.i64(row.revision()).array(value);
+                out.putLong(row.revision()).putBytes(value);
             }
         }
-        return out.done();
+        return out.buffer();
     }
 
     static boolean isWaiting(Outcome outcome) {
-        return outcome instanceof Outcome.Acknowledged done && done.result().equals(WAITS);
+        return outcome instanceof Outcome.Acknowledged done && Responses.isWaiting(done.result());
     }
 
     /** The reply to a write. */
@@ -76,7 +58,8 @@ final class ResponseCodec {
     /** The reply to a transaction. */
     static Reply<CommitResult> committed(Outcome outcome) {
         return reply(
-                outcome, (receipt, in) -> new CommitResult(receipt.index(), in.hasMore() ? readRows(in) : List.of()));
+                outcome,
+                (receipt, in) -> new CommitResult(receipt.index(), in.hasRemaining() ? readRows(in) : List.of()));
     }
 
     /** The reply to a request for locks that were granted at once. */
@@ -91,7 +74,7 @@ final class ResponseCodec {
         });
     }
 
-    private static <T> Reply<T> reply(Outcome outcome, BiFunction<Receipt, RequestReader, T> value) {
+    private static <T> Reply<T> reply(Outcome outcome, BiFunction<Receipt, ByteReader, T> value) {
         if (outcome instanceof Outcome.Rejected r) {
             return new Reply.Rejected<>(r);
         }
@@ -99,21 +82,21 @@ final class ResponseCodec {
             return new Reply.Unknown<>(u.detail());
         }
         Outcome.Acknowledged done = (Outcome.Acknowledged) outcome;
-        RequestReader in = new RequestReader(done.result());
-        if (in.hasMore() && in.u8() == REFUSED) {
-            return new Reply.Refused<>(REASONS[in.u8()], in.text(DETAIL_BYTES));
+        ByteReader in = ByteReader.of(done.result());
+        if (in.hasRemaining() && in.getByte() == Responses.REFUSED) {
+            return new Reply.Refused<>(REASONS[in.getByte()], in.getText());
         }
         return new Reply.Done<>(done.receipt(), value.apply(done.receipt(), in));
     }
 
-    private static List<Optional<Row>> readRows(RequestReader in) {
-        int count = in.i32(0, Transaction.STEPS);
+    private static List<Optional<Row>> readRows(ByteReader in) {
+        int count = in.getInt(0, Transaction.STEPS);
         List<Optional<Row>> rows = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Key key = Key.of(in.key(1));
-            if (in.flag()) {
-                long revision = in.i64();
-                rows.add(Optional.of(new Row(key, ByteBuffer.wrap(in.array(Limits.VALUE_BYTES)), revision)));
+            Key key = Key.of(Fields.key(in, 1));
+            if (in.getFlag()) {
+                long revision = in.getLong();
+                rows.add(Optional.of(new Row(key, ByteBuffer.wrap(in.getBytes(Limits.VALUE_BYTES)), revision)));
             } else {
                 rows.add(Optional.empty());
             }

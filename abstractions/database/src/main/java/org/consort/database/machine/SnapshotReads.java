@@ -13,6 +13,7 @@ import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
+import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads versions of rows, on any thread, concurrently with the thread that writes. */

@@ -1,17 +1,17 @@
 package org.consort.database.machine;
 
-import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.consort.Receipt;
+import org.consort.models.ByteStreamWriter;
+import org.consort.models.Names;
+import org.consort.models.SnapshotFormat;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateSnapshot implements Snapshot {
 
-    static final int MAGIC = 0x43444231;
-    static final int END = 0x454e4421;
-    private static final int BUFFER_BYTES = 1 << 16;
+    static final SnapshotFormat FORMAT = new SnapshotFormat(DatabaseFactory.NAME, 0x43444231);
 
     private final WriteHistory history;
     private final WriteHistory.Pin pin;
@@ -44,18 +42,17 @@ final class StateSnapshot implements Snapshot {
     }
 
     @Override
-    public void writeTo(OutputStream to) throws IOException {
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, BUFFER_BYTES));
-        out.write(head);
-        for (Table table : tables) {
-            for (RowVersions versions :
-                    table.rows(RowVersion.NO_VALUE, Optional.empty()).values()) {
-                write(out, versions);
+    public void writeTo(OutputStream stream) throws IOException {
+        FORMAT.write(stream, out -> {
+            out.putBytes(head);
+            for (Table table : tables) {
+                for (RowVersions versions :
+                        table.rows(RowVersion.NO_VALUE, Optional.empty()).values()) {
+                    write(out, versions);
+                }
+                out.fields().putShort(0);
             }
-            out.writeShort(0);
-        }
-        out.writeInt(END);
-        out.flush();
+        });
     }
 
     @Override
@@ -63,7 +60,7 @@ final class StateSnapshot implements Snapshot {
         history.unpin(pin);
     }
 
-    private void write(DataOutputStream out, RowVersions rowVersions) throws IOException {
+    private void write(ByteStreamWriter out, RowVersions rowVersions) throws IOException {
         List<RowVersion> versions = new ArrayList<>(1);
         RowVersion version = rowVersions.at(revision);
         while (version != null && version.revision > pin.from()) {
@@ -76,67 +73,51 @@ final class StateSnapshot implements Snapshot {
         if (versions.isEmpty()) {
             return;
         }
-        out.writeShort(rowVersions.key.length);
-        out.write(rowVersions.key);
-        out.writeInt(versions.size());
+        Fields.putKey(out.fields(), rowVersions.key).putInt(versions.size());
         for (RowVersion each : versions) {
-            out.writeLong(each.revision);
-            out.writeByte(each.kind);
-            out.writeLong(each.expires);
-            out.writeInt(each.value.length);
-            out.write(each.value);
+            out.fields().putLong(each.revision).putByte(each.kind).putLong(each.expires);
+            out.putBytes(each.value);
         }
     }
 
     private byte[] head(DatabaseState state, long epoch) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeInt(MAGIC);
-            out.writeLong(revision);
-            out.writeLong(pin.from());
-            out.writeLong(state.store().ticks());
-            out.writeLong(epoch);
-            out.writeInt(tables.size());
-            for (Table table : tables) {
-                out.writeUTF(table.name);
-                out.writeLong(table.created);
-                out.writeLong(table.quota);
-            }
-            out.writeInt(state.locks().all().size());
-            for (LockHold hold : state.locks().all()) {
-                write(out, hold);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        ByteWriter out = new ByteWriter();
+        out.putLong(revision);
+        out.putLong(pin.from());
+        out.putLong(state.store().ticks());
+        out.putLong(epoch);
+        out.putInt(tables.size());
+        for (Table table : tables) {
+            Names.write(out, table.name);
+            out.putLong(table.created);
+            out.putLong(table.quota);
         }
-        return bytes.toByteArray();
+        out.putInt(state.locks().all().size());
+        for (LockHold hold : state.locks().all()) {
+            write(out, hold);
+        }
+        return out.toBytes();
     }
 
-    private static void write(DataOutputStream out, LockHold hold) throws IOException {
-        out.writeLong(hold.lock());
-        out.writeLong(hold.owner());
-        out.writeUTF(hold.member().name());
-        out.writeLong(hold.member().incarnation());
-        out.writeLong(hold.lease);
-        out.writeLong(hold.deadline);
-        out.writeByte(hold.purpose.ordinal());
+    private static void write(ByteWriter out, LockHold hold) {
+        out.putLong(hold.lock());
+        out.putLong(hold.owner());
+        out.putId(hold.member());
+        out.putLong(hold.lease);
+        out.putLong(hold.deadline);
+        out.putByte(hold.purpose.ordinal());
         @Nullable Receipt token = hold.token().orElse(null);
-        out.writeBoolean(token != null);
+        out.putFlag(token != null);
         if (token != null) {
-            out.writeLong(token.epoch());
-            out.writeLong(token.index());
+            out.putLong(token.epoch());
+            out.putLong(token.index());
         }
-        out.writeInt(hold.scopes().size());
+        out.putInt(hold.scopes().size());
         for (LockScope scope : hold.scopes()) {
-            out.writeLong(scope.table().created);
-            write(out, scope.from());
-            write(out, scope.to().orElse(RowVersion.NO_VALUE));
-            out.writeBoolean(scope.exclusive());
+            out.putLong(scope.table().created);
+            Fields.putKey(out, scope.from());
+            Fields.putKey(out, scope.to().orElse(RowVersion.NO_VALUE));
+            out.putFlag(scope.exclusive());
         }
-    }
-
-    private static void write(DataOutputStream out, byte[] key) throws IOException {
-        out.writeShort(key.length);
-        out.write(key);
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.consort.database.DatabaseError;
 import org.consort.database.TableInfo;
+import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
 /** A table: its rows, ordered by key, and the locks on them. The group's thread writes it; any thread reads its rows. */

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.database.DatabaseError;
+import org.consort.models.DeclinedException;
 import org.consort.spi.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 

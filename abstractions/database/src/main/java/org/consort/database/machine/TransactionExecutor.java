@@ -11,6 +11,10 @@ import java.util.TreeMap;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.Transaction;
+import org.consort.models.DeclinedException;
+import org.consort.models.Names;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the steps of one transaction outside the store, and writes the results to the store if all steps succeed. */
@@ -54,11 +58,11 @@ final class TransactionExecutor {
      * @return what they read
      * @throws DeclinedException if one fails; then nothing has changed
      */
-    List<Found> run(RequestReader in, boolean yields) {
-        for (int left = in.i32(1, Transaction.STEPS); left > 0; left--) {
+    List<Found> run(ByteReader in, boolean yields) {
+        for (int left = in.getInt(1, Transaction.STEPS); left > 0; left--) {
             step(in);
         }
-        in.done();
+        in.atEnd();
         if (yields) {
             staged.keySet().forEach(TransactionExecutor::checkTurn);
         }
@@ -70,19 +74,22 @@ final class TransactionExecutor {
         return found;
     }
 
-    private void step(RequestReader in) {
-        int kind = in.u8();
-        Table table = store.directory().find(in.name());
+    private void step(ByteReader in) {
+        int kind = in.getByte();
+        Table table = store.directory().find(Names.readView(in));
         switch (kind) {
-            case RequestCodec.IF_REVISION -> ifRevision(table, in.key(1), in.i64());
-            case RequestCodec.IF_VALUE -> ifValue(table, in.key(1), in.array(Limits.VALUE_BYTES));
+            case RequestCodec.IF_REVISION -> ifRevision(table, Fields.key(in, 1), in.getLong());
+            case RequestCodec.IF_VALUE -> ifValue(table, Fields.key(in, 1), in.getBytes(Limits.VALUE_BYTES));
             case RequestCodec.IF_UNCHANGED -> ifUnchanged(table, in);
             case RequestCodec.PUT ->
-                put(new RowKey(table, in.key(1)), in.i64(0, Limits.MILLIS), in.array(Limits.VALUE_BYTES));
-            case RequestCodec.DELETE -> delete(new RowKey(table, in.key(1)));
-            case RequestCodec.DELETE_RANGE -> deleteRange(table, in.key(0), in.end());
-            case RequestCodec.ADD -> add(new RowKey(table, in.key(1)), in.i64(), in.i64());
-            case RequestCodec.GET -> tell(new RowKey(table, in.key(1)));
+                put(
+                        new RowKey(table, Fields.key(in, 1)),
+                        in.getLong(0, Limits.MILLIS),
+                        in.getBytes(Limits.VALUE_BYTES));
+            case RequestCodec.DELETE -> delete(new RowKey(table, Fields.key(in, 1)));
+            case RequestCodec.DELETE_RANGE -> deleteRange(table, Fields.key(in, 0), Fields.rangeEnd(in));
+            case RequestCodec.ADD -> add(new RowKey(table, Fields.key(in, 1)), in.getLong(), in.getLong());
+            case RequestCodec.GET -> tell(new RowKey(table, Fields.key(in, 1)));
             default -> throw new MalformedException("a step of kind " + kind);
         }
     }
@@ -100,10 +107,10 @@ final class TransactionExecutor {
         }
     }
 
-    private void ifUnchanged(Table table, RequestReader in) {
-        byte[] from = in.key(0);
-        Optional<byte[]> to = in.end();
-        long since = in.i64();
+    private void ifUnchanged(Table table, ByteReader in) {
+        byte[] from = Fields.key(in, 0);
+        Optional<byte[]> to = Fields.rangeEnd(in);
+        long since = in.getLong();
         if (since < store.history().floor()) {
             throw new DeclinedException(
                     DatabaseError.CONFLICT,

@@ -17,6 +17,7 @@ import org.consort.database.LockRequest;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
+import org.consort.models.Names;
 
 /** Records what the body of a transaction reads and writes. Without locks, the commit checks that what was read has not changed. */
 final class TransactionRecorder implements TransactionContext {
@@ -159,7 +160,7 @@ final class TransactionRecorder implements TransactionContext {
     }
 
     private TreeMap<Key, Optional<Row>> writtenIn(String table) {
-        return written.computeIfAbsent(TableNames.check(table), t -> new TreeMap<>());
+        return written.computeIfAbsent(Names.check("table name", table), t -> new TreeMap<>());
     }
 
     private Map<Key, Duration> timesToLiveIn(String table) {

@@ -25,6 +25,7 @@ import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
+import org.consort.models.Responses;
 import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -291,7 +292,7 @@ class LockTableTest {
 
     @Test
     void who_has_thousands_in_his_way_is_told_of_the_first() {
-        var refused = ResponseCodec.refused(DatabaseError.LOCKED, "lock 1 of m0, ".repeat(10_000));
+        var refused = Responses.refused(DatabaseError.LOCKED, "lock 1 of m0, ".repeat(10_000));
         Reply<LockHandle> told = ResponseCodec.granted(new Outcome.Acknowledged(new Receipt(1, 1), refused));
         assertEquals(Optional.of(DatabaseError.LOCKED), told.refusal());
     }

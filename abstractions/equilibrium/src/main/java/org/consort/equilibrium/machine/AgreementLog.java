@@ -11,6 +11,10 @@ import org.consort.Receipt;
 import org.consort.View;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementKind;
+import org.consort.models.DeclinedException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * The replicated state of one agreement: the value that each member has reported, the settled value, and the frozen value. The agreement is settled
@@ -154,15 +158,15 @@ final class AgreementLog {
     }
 
     /** Captures the state as it is now. The returned function writes it, at any time and on any thread. */
-    Consumer<RequestWriter> save() {
+    Consumer<ByteWriter> save() {
         Map<MemberId, ValueDigest> reported = new TreeMap<>(reports);
         Optional<HeldValue> held = shown;
         Optional<SettledValue> latest = last;
         Optional<SettledValue> committed = frozen;
         boolean now = settled;
         return out -> {
-            out.i32(reported.size());
-            reported.forEach((member, digest) -> digest.write(out.member(member)));
+            out.putInt(reported.size());
+            reported.forEach((member, digest) -> digest.write(out.putId(member)));
             write(out, held.isPresent());
             held.ifPresent(each -> each.write(out));
             write(out, latest.isPresent());
@@ -173,19 +177,19 @@ final class AgreementLog {
         };
     }
 
-    private static void write(RequestWriter out, boolean flag) {
-        out.u8(flag ? 1 : 0);
+    private static void write(ByteWriter out, boolean flag) {
+        out.putByte(flag ? 1 : 0);
     }
 
     /** Restores the state that {@link #save} wrote. */
-    void restore(RequestReader in) {
-        for (int left = in.i32(0, Limits.ROWS); left > 0; left--) {
-            reports.put(in.member(), ValueDigest.read(in));
+    void restore(ByteReader in) {
+        for (int left = in.getInt(0, Limits.ROWS); left > 0; left--) {
+            reports.put(in.getId(), ValueDigest.read(in));
         }
-        shown = in.flag() ? Optional.of(HeldValue.read(kind, in)) : Optional.empty();
-        last = in.flag() ? Optional.of(SettledValue.read(kind, in)) : Optional.empty();
-        settled = in.flag();
-        frozen = in.flag() ? Optional.of(SettledValue.read(kind, in)) : Optional.empty();
+        shown = in.getFlag() ? Optional.of(HeldValue.read(kind, in)) : Optional.empty();
+        last = in.getFlag() ? Optional.of(SettledValue.read(kind, in)) : Optional.empty();
+        settled = in.getFlag();
+        frozen = in.getFlag() ? Optional.of(SettledValue.read(kind, in)) : Optional.empty();
         if (settled && last.isEmpty()) {
             throw new MalformedException("settled without a value");
         }

@@ -5,6 +5,9 @@ import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.equilibrium.AgreementStatus;
+import org.consort.models.DeclinedException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * One agreement at this member. It decides when this member sends a message about the agreement, and when it writes a report to the log.
@@ -121,7 +124,7 @@ final class AgreementState {
      *
      * @param asks whether the sender does not know yet that all members hold the same value; members that know it then answer with their value
      */
-    void hear(MemberId from, boolean asks, RequestReader in) {
+    void hear(MemberId from, boolean asks, ByteReader in) {
         if (exchange.hear(from, in)) {
             publish();
             soon();
@@ -191,9 +194,9 @@ final class AgreementState {
             return;
         }
         isSaying = true;
-        RequestWriter out = new RequestWriter().i64(log.id()).u8(asks ? 1 : 0);
+        ByteWriter out = new ByteWriter().putLong(log.id()).putByte(asks ? 1 : 0);
         exchange.say(out);
-        gossip.say(out.done(), outcome -> {
+        gossip.say(out.buffer(), outcome -> {
             isSaying = false;
             isUnsaid |= outcome instanceof Outcome.Rejected;
             if (isUnsaid) {

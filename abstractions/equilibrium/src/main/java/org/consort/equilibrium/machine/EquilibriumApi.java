@@ -25,6 +25,8 @@ import org.consort.equilibrium.FrozenValue;
 import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.MoveFunction;
 import org.consort.equilibrium.SettledListener;
+import org.consort.models.DeclinedException;
+import org.consort.models.Names;
 import org.jspecify.annotations.Nullable;
 
 /** The API object that users call. Any thread; it stays valid when the member rejoins under a new incarnation. */
@@ -42,20 +44,20 @@ final class EquilibriumApi implements Equilibrium {
 
     @Override
     public CompletableFuture<Reply<Long>> open(String name, AgreementKind<?> kind) {
-        return submit(RequestCodec.open(AgreementNames.check(name), check(kind)), ResponseCodec::number);
+        return submit(RequestCodec.open(Names.check("name", name), check(kind)), ResponseCodec::number);
     }
 
     private static <K extends AgreementKind<?>> K check(K kind) {
         requireNonNull(kind, "kind");
         if (kind instanceof CustomKind own) {
-            AgreementNames.check(own.function());
+            Names.check("name", own.function());
         }
         return kind;
     }
 
     @Override
     public CompletableFuture<Reply<Long>> drop(String name) {
-        return submit(RequestCodec.drop(AgreementNames.check(name)), ResponseCodec::index);
+        return submit(RequestCodec.drop(Names.check("name", name)), ResponseCodec::index);
     }
 
     @Override
@@ -134,7 +136,7 @@ final class EquilibriumApi implements Equilibrium {
                     + kind.epsilon() + ": use that, or more");
         }
         SettledSubscription subscription = new SettledSubscription(
-                AgreementNames.check(name), check(kind), epsilon, (SettledListener<Object>) listener);
+                Names.check("name", name), check(kind), epsilon, (SettledListener<Object>) listener);
         registry.subscriptions().add(subscription);
         tell(machine -> machine.hears(subscription));
         return () -> {
@@ -145,7 +147,7 @@ final class EquilibriumApi implements Equilibrium {
 
     @Override
     public <T> CompletableFuture<Reply<T>> freeze(String name, AgreementKind<T> kind) {
-        AgreementNames.check(name);
+        Names.check("name", name);
         Optional<EquilibriumStateMachine> at = registry.serving();
         return at.isEmpty() ? notYet() : at.get().ask(() -> freeze(at.get(), name, kind));
     }
@@ -180,7 +182,7 @@ final class EquilibriumApi implements Equilibrium {
 
     @Override
     public Registration register(String name, MoveFunction function) {
-        Registration registration = registry.add(AgreementNames.check(name), function);
+        Registration registration = registry.add(Names.check("name", name), function);
         tell(machine -> machine.moves(name));
         return registration;
     }
@@ -221,7 +223,7 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     private AgreementState agreementState(String name, AgreementKind<?> kind) {
-        AgreementNames.check(name);
+        Names.check("name", name);
         EquilibriumStateMachine machine = registry.serving().orElseThrow(() -> new ReplyException(outside()));
         return orThrow(() -> machine.agreementState(name, kind));
     }

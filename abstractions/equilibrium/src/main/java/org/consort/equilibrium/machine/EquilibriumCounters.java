@@ -1,11 +1,10 @@
 package org.consort.equilibrium.machine;
 
 import java.util.concurrent.atomic.LongAdder;
+import org.consort.models.ModelCounters;
 
-/** Counters of this node, over all incarnations of its member. */
-final class EquilibriumCounters {
-    final LongAdder refused = new LongAdder();
-    final LongAdder malformed = new LongAdder();
+/** The counters that this model adds. Any thread. */
+final class EquilibriumCounters extends ModelCounters {
     final LongAdder said = new LongAdder();
     final LongAdder reported = new LongAdder();
     final LongAdder settled = new LongAdder();

@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
@@ -19,36 +17,33 @@ import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.MaxMap;
+import org.consort.models.DeclinedException;
+import org.consort.models.ModelStateMachine;
+import org.consort.models.Names;
+import org.consort.models.Responses;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
-import org.jspecify.annotations.Nullable;
 
 /** The replicated state machine of the model: passes log entries and messages to the agreements that they are for. */
-final class EquilibriumStateMachine implements StateMachine {
+final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> {
 
-    private final StateMachineContext context;
     private final LocalRegistry registry;
-    private final MemberId self;
     private final HostLink host;
-    private final AtomicReference<@Nullable EquilibriumState> restored = new AtomicReference<>();
     private final Set<Runnable> askers = ConcurrentHashMap.newKeySet();
     private volatile EquilibriumState state = new EquilibriumState();
     private volatile boolean stopped;
     private Receipt receipt = new Receipt(0, 0);
-    private boolean serves;
+
+    /** The state is new. The next view adds the proposals and subscriptions of this node to it. */
+    private boolean awaitsView;
 
     EquilibriumStateMachine(StateMachineContext context, LocalRegistry registry, long gapNanos) {
-        this.context = context;
+        super(context, registry.counters());
         this.registry = registry;
-        this.self = context.group().self();
         this.host = new HostLink(context, gapNanos, registry.counters());
-    }
-
-    /** Any thread. */
-    StateMachineContext context() {
-        return context;
     }
 
     /** The agreements as they are now. Any thread. */
@@ -62,11 +57,11 @@ final class EquilibriumStateMachine implements StateMachine {
      * @return completes even if this machine stops first
      */
     <T> CompletableFuture<Reply<T>> ask(Supplier<CompletableFuture<Reply<T>>> question) {
-        CompletableFuture<Reply<T>> answer = context.future();
+        CompletableFuture<Reply<T>> answer = context().future();
         Runnable over = () -> answer.complete(
                 new Reply.Rejected<>(Outcome.Reason.NOT_A_MEMBER, "this node is no longer in the group"));
         askers.add(over);
-        context.execute(() -> {
+        context().execute(() -> {
             if (askers.remove(over)) {
                 question.get().thenAccept(answer::complete);
             }
@@ -78,26 +73,15 @@ final class EquilibriumStateMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer apply(Entry entry) {
-        receipt = new Receipt(entry.epoch(), entry.index());
-        try {
-            if (entry.length() > Limits.ENTRY_BYTES) {
-                throw new MalformedException("an entry of " + entry.length() + " bytes");
-            }
-            RequestReader in = new RequestReader(entry.payload());
-            return act(in.u8(), entry, in);
-        } catch (DeclinedException declined) {
-            registry.counters().refused.increment();
-            return entry.isLocal() ? ResponseCodec.refused(declined.reason(), declined.detail()) : NOTHING;
-        } catch (MalformedException e) {
-            registry.counters().malformed.increment();
-            return entry.isLocal()
-                    ? ResponseCodec.refused(AgreementError.MALFORMED, String.valueOf(e.getMessage()))
-                    : NOTHING;
-        }
+    protected ByteBuffer malformed(String why) {
+        return Responses.refused(AgreementError.MALFORMED, why);
     }
 
-    private ByteBuffer act(int kind, Entry entry, RequestReader in) {
+    @Override
+    protected ByteBuffer execute(Entry entry, ByteReader in) {
+        receipt = receipt(entry);
+        checkLength(entry, Limits.ENTRY_BYTES);
+        int kind = in.getByte();
         return switch (kind) {
             case RequestCodec.OPEN -> open(entry, in);
             case RequestCodec.DROP -> drop(in);
@@ -108,15 +92,15 @@ final class EquilibriumStateMachine implements StateMachine {
         };
     }
 
-    private ByteBuffer open(Entry entry, RequestReader in) {
-        String name = in.name();
+    private ByteBuffer open(Entry entry, ByteReader in) {
+        String name = Names.read(in);
         AgreementKind<?> kind = RequestCodec.readKind(in);
-        in.done();
+        in.atEnd();
         Optional<AgreementState> there = state.named(name);
         if (there.isPresent()) {
             AgreementLog log = there.get().log();
             log.check(kind);
-            return ResponseCodec.number(log.id());
+            return Responses.number(log.id());
         }
         if (state.all().size() >= Limits.AGREEMENTS) {
             throw new DeclinedException(
@@ -125,9 +109,9 @@ final class EquilibriumStateMachine implements StateMachine {
         }
         AgreementState agreement = agreementState(new AgreementLog(entry.index(), name, kind));
         state.add(agreement);
-        agreement.enter(true, self);
+        agreement.enter(true, self());
         takeUp(agreement);
-        return ResponseCodec.number(entry.index());
+        return Responses.number(entry.index());
     }
 
     private AgreementState agreementState(AgreementLog log) {
@@ -136,10 +120,10 @@ final class EquilibriumStateMachine implements StateMachine {
 
     private GossipExchange exchange(AgreementKind<?> kind) {
         if (kind instanceof MaxMap) {
-            return new LatticeExchange(self);
+            return new LatticeExchange(self());
         }
         return new NumberExchange(
-                self,
+                self(),
                 kind,
                 new MovementRule(
                         kind,
@@ -148,15 +132,15 @@ final class EquilibriumStateMachine implements StateMachine {
                                 : () -> Optional.of(MovementRule::meetHalfWay)));
     }
 
-    private ByteBuffer drop(RequestReader in) {
-        String name = in.name();
-        in.done();
+    private ByteBuffer drop(ByteReader in) {
+        String name = Names.read(in);
+        in.atEnd();
         AgreementState agreement = state.named(name).orElseThrow(() -> unknown(name));
         Optional<SettledValue> before = agreement.log().settled();
         state.remove(agreement);
         agreement.drop();
         registry.proposals().remove(name);
-        before.ifPresent(settled -> subscriptions(agreement).forEach(each -> each.revoked(context, receipt)));
+        before.ifPresent(settled -> subscriptions(agreement).forEach(each -> each.revoked(context(), receipt)));
         return NOTHING;
     }
 
@@ -165,13 +149,13 @@ final class EquilibriumStateMachine implements StateMachine {
                 AgreementError.NO_SUCH_AGREEMENT, "there is no agreement '" + what + "': open it first");
     }
 
-    private ByteBuffer report(Entry entry, RequestReader in) {
+    private ByteBuffer report(Entry entry, ByteReader in) {
         AgreementState agreement = known(in);
         AgreementLog log = agreement.log();
-        long view = in.natural();
+        long view = in.getLong(0, Long.MAX_VALUE);
         ValueDigest digest = ValueDigest.read(in);
-        Optional<HeldValue> held = in.left() > 0 ? Optional.of(HeldValue.read(log.kind(), in)) : Optional.empty();
-        in.done();
+        Optional<HeldValue> held = in.hasRemaining() ? Optional.of(HeldValue.read(log.kind(), in)) : Optional.empty();
+        in.atEnd();
         if (held.isPresent() && !held.get().digest().equals(digest)) {
             throw new MalformedException("the value does not match its digest");
         }
@@ -182,16 +166,16 @@ final class EquilibriumStateMachine implements StateMachine {
         return NOTHING;
     }
 
-    private ByteBuffer retract(Entry entry, RequestReader in) {
+    private ByteBuffer retract(Entry entry, ByteReader in) {
         AgreementState agreement = known(in);
-        in.done();
+        in.atEnd();
         agreement.log().retract(entry.sender());
         decide(agreement);
         return NOTHING;
     }
 
-    private AgreementState known(RequestReader in) {
-        long id = in.i64();
+    private AgreementState known(ByteReader in) {
+        long id = in.getLong();
         return state.get(id).orElseThrow(() -> unknown("#" + id));
     }
 
@@ -207,9 +191,9 @@ final class EquilibriumStateMachine implements StateMachine {
         Optional<SettledValue> now = agreement.log().settled();
         if (now.isPresent() && !now.equals(before)) {
             registry.counters().settled.increment();
-            subscriptions(agreement).forEach(each -> each.settled(context, agreement.standing(now.get())));
+            subscriptions(agreement).forEach(each -> each.settled(context(), agreement.standing(now.get())));
         } else if (now.isEmpty() && before.isPresent()) {
-            subscriptions(agreement).forEach(each -> each.revoked(context, receipt));
+            subscriptions(agreement).forEach(each -> each.revoked(context(), receipt));
         }
     }
 
@@ -219,9 +203,9 @@ final class EquilibriumStateMachine implements StateMachine {
                 .toList();
     }
 
-    private ByteBuffer freeze(RequestReader in) {
+    private ByteBuffer freeze(ByteReader in) {
         AgreementState agreement = known(in);
-        in.done();
+        in.atEnd();
         SettledValue frozen = agreement.log().freeze(host.view(), receipt);
         return ResponseCodec.heldValue(frozen.held());
     }
@@ -232,9 +216,9 @@ final class EquilibriumStateMachine implements StateMachine {
             return;
         }
         try {
-            RequestReader in = new RequestReader(entry.payload());
-            Optional<AgreementState> agreement = state.get(in.i64());
-            boolean asks = in.flag();
+            ByteReader in = reader(entry);
+            Optional<AgreementState> agreement = state.get(in.getLong());
+            boolean asks = in.getFlag();
             if (agreement.isPresent() && entry.length() <= Limits.ENTRY_BYTES) {
                 agreement.get().hear(entry.sender(), asks, in);
             } else {
@@ -292,7 +276,7 @@ final class EquilibriumStateMachine implements StateMachine {
     void hears(SettledSubscription subscription) {
         for (AgreementState agreement : state.all()) {
             if (subscription.isOf(agreement.log())) {
-                agreement.log().settled().ifPresent(now -> subscription.settled(context, agreement.standing(now)));
+                agreement.log().settled().ifPresent(now -> subscription.settled(context(), agreement.standing(now)));
             }
         }
     }
@@ -305,13 +289,15 @@ final class EquilibriumStateMachine implements StateMachine {
     @Override
     public void viewChanged(View view) {
         host.enter(view);
-        boolean begins = enter();
+        enter();
+        boolean begins = awaitsView;
+        awaitsView = false;
         boolean isNew = view.index() != state.view();
         state.view(view.index());
-        receipt = new Receipt(context.group().epoch(), view.index());
+        receipt = new Receipt(context().group().epoch(), view.index());
         for (AgreementState agreement : List.copyOf(state.all())) {
             Optional<SettledValue> before = agreement.log().settled();
-            agreement.enter(isNew, self);
+            agreement.enter(isNew, self());
             tell(agreement, before);
             if (begins) {
                 takeUp(agreement);
@@ -327,34 +313,26 @@ final class EquilibriumStateMachine implements StateMachine {
         stopped = true;
         for (Runnable over : askers) {
             if (askers.remove(over)) {
-                context.callback(over);
+                context().callback(over);
             }
         }
-        registry.subscriptions().forEach(subscription -> subscription.revoked(context, receipt));
+        registry.subscriptions().forEach(subscription -> subscription.revoked(context(), receipt));
     }
 
     @Override
-    public Snapshot snapshot() {
-        enter();
+    protected Snapshot capture() {
         return new StateSnapshot(state);
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
-        restored.set(StateSnapshot.read(in, this::agreementState));
+    protected EquilibriumState read(InputStream in) throws IOException {
+        return StateSnapshot.read(in, this::agreementState);
     }
 
-    /** Starts to serve, with the state that {@link #restore} read on another thread. Runs before anything else happens on the group's thread. */
-    private boolean enter() {
-        EquilibriumState saved = restored.getAndSet(null);
-        if (saved == null && serves) {
-            return false;
-        }
-        if (saved != null) {
-            state = saved;
-        }
-        serves = true;
+    @Override
+    protected void begin(Optional<EquilibriumState> restored) {
+        restored.ifPresent(saved -> state = saved);
+        awaitsView = true;
         registry.serve(this);
-        return true;
     }
 }

@@ -5,6 +5,9 @@ import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.equilibrium.AgreementStatus;
+import org.consort.models.DeclinedException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * The messages of one agreement, which members exchange outside the log. Messages may be lost, repeated or reordered. The exchange decides what to
@@ -29,7 +32,7 @@ interface GossipExchange {
      *
      * @return whether it contains anything new
      */
-    boolean hear(MemberId from, RequestReader in);
+    boolean hear(MemberId from, ByteReader in);
 
     /**
      * Moves this member's value towards the values of the others.
@@ -39,7 +42,7 @@ interface GossipExchange {
     boolean move();
 
     /** Writes the message that this member sends. */
-    void say(RequestWriter out);
+    void say(ByteWriter out);
 
     /** The value of this member, once it has converged: it has nothing new to send, and all others have sent the same value. Empty before. */
     Optional<HeldValue> rest();
@@ -70,8 +73,8 @@ interface GossipExchange {
      * Captures the state for a machine that replaces this one, here or at a new member. The returned function writes it, at any time and on any
      * thread.
      */
-    Consumer<RequestWriter> save();
+    Consumer<ByteWriter> save();
 
     /** Restores the state that {@link #save} wrote. */
-    void restore(RequestReader in);
+    void restore(ByteReader in);
 }

@@ -2,6 +2,8 @@ package org.consort.equilibrium.machine;
 
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.MaxMap;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /** The value that members hold for one agreement, with everything that it is computed from. Immutable and thread-safe. */
@@ -11,7 +13,7 @@ abstract sealed class HeldValue permits LatticeElement, NumberTable {
     private volatile @Nullable ValueDigest digest;
 
     /** Reads what {@link #write} wrote, for an agreement of this kind. */
-    static HeldValue read(AgreementKind<?> kind, RequestReader in) {
+    static HeldValue read(AgreementKind<?> kind, ByteReader in) {
         return kind instanceof MaxMap ? LatticeElement.read(in) : NumberTable.read(in);
     }
 
@@ -24,12 +26,12 @@ abstract sealed class HeldValue permits LatticeElement, NumberTable {
     /** How many members' proposals the value contains. */
     abstract int contributors();
 
-    abstract void write(RequestWriter out);
+    abstract void write(ByteWriter out);
 
     ValueDigest digest() {
         ValueDigest known = digest;
         if (known == null) {
-            RequestWriter out = new RequestWriter();
+            ByteWriter out = new ByteWriter();
             write(out);
             known = ValueDigest.of(out.toBytes());
             digest = known;

@@ -8,6 +8,10 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.consort.equilibrium.AgreementKind;
+import org.consort.models.Names;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /** An element of the semilattice: names with their greatest numbers, and the nodes that proposed them. Immutable. */
 final class LatticeElement extends HeldValue {
@@ -45,24 +49,24 @@ final class LatticeElement extends HeldValue {
         }
     }
 
-    static LatticeElement read(RequestReader in) {
+    static LatticeElement read(ByteReader in) {
         // Memory is allocated only for names that have arrived.
         List<String> names = new ArrayList<>();
         List<Long> numbers = new ArrayList<>();
-        for (int left = in.i32(0, Limits.EVIDENCE_BYTES / NUMBER_BYTES); left > 0; left--) {
-            String name = in.text(NAME_BYTES);
+        for (int left = in.getInt(0, Limits.EVIDENCE_BYTES / NUMBER_BYTES); left > 0; left--) {
+            String name = in.getText(NAME_BYTES);
             if (name.isEmpty() || !names.isEmpty() && name.compareTo(names.get(names.size() - 1)) <= 0) {
                 throw new MalformedException("names out of order");
             }
             names.add(name);
-            numbers.add(in.i64());
+            numbers.add(in.getLong());
         }
         NumberMap greatest = NumberMap.ofSorted(
                 names.toArray(String[]::new),
                 numbers.stream().mapToLong(Long::longValue).toArray());
         TreeSet<String> nodes = new TreeSet<>();
-        for (int left = in.i32(0, Limits.ROWS); left > 0; left--) {
-            String node = in.name();
+        for (int left = in.getInt(0, Limits.ROWS); left > 0; left--) {
+            String node = Names.read(in);
             if (!nodes.isEmpty() && node.compareTo(nodes.last()) <= 0) {
                 throw new MalformedException("nodes out of order");
             }
@@ -72,11 +76,11 @@ final class LatticeElement extends HeldValue {
     }
 
     @Override
-    void write(RequestWriter out) {
-        out.i32(greatest.size());
-        greatest.forEach((name, number) -> out.text(name).i64(number));
-        out.i32(nodes.size());
-        nodes.forEach(out::text);
+    void write(ByteWriter out) {
+        out.putInt(greatest.size());
+        greatest.forEach((name, number) -> out.putText(name).putLong(number));
+        out.putInt(nodes.size());
+        nodes.forEach(node -> Names.write(out, node));
     }
 
     /** The least upper bound of the two elements. Returns one of them if it contains the other. */

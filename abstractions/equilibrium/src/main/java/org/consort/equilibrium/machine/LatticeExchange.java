@@ -10,6 +10,10 @@ import org.consort.View;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.MaxMap;
+import org.consort.models.DeclinedException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * Lattice agreement. The value that a member holds only grows. It is learned, and shown to users, when every member of the view has sent that it
@@ -53,9 +57,9 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public boolean hear(MemberId from, RequestReader in) {
+    public boolean hear(MemberId from, ByteReader in) {
         LatticeElement said = LatticeElement.read(in);
-        in.done();
+        in.atEnd();
         boolean grows = grow(held.join(said));
         boolean isNew = said.equals(held) && alike.add(from);
         learn();
@@ -93,7 +97,7 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public void say(RequestWriter out) {
+    public void say(ByteWriter out) {
         held.write(out);
     }
 
@@ -151,26 +155,26 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public Consumer<RequestWriter> save() {
+    public Consumer<ByteWriter> save() {
         LatticeElement shown = learned;
         LatticeElement all = held.join(waiting);
         LatticeElement own = mine;
         return out -> {
             shown.write(out);
             all.write(out);
-            out.u8(own.isEmpty() ? 0 : 1);
+            out.putByte(own.isEmpty() ? 0 : 1);
             if (!own.isEmpty()) {
-                own.write(out.member(self));
+                own.write(out.putId(self));
             }
         };
     }
 
     @Override
-    public void restore(RequestReader in) {
+    public void restore(ByteReader in) {
         learned = LatticeElement.read(in);
         held = LatticeElement.read(in);
-        if (in.flag()) {
-            MemberId owner = in.member();
+        if (in.getFlag()) {
+            MemberId owner = in.getId();
             LatticeElement proposed = LatticeElement.read(in);
             mine = owner.equals(self) ? proposed : LatticeElement.NONE;
         }

@@ -8,9 +8,6 @@ final class Limits {
     /** Maximum number of agreements. */
     static final int AGREEMENTS = 1024;
 
-    /** Maximum length of the name of an agreement or a move function, in characters. */
-    static final int NAME_CHARACTERS = 64;
-
     /** Maximum length of a name in a joined value, in characters. */
     static final int MARK_CHARACTERS = 256;
 

@@ -12,6 +12,7 @@ import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.MoveFunction;
+import org.consort.models.DeclinedException;
 
 /** Decides how a member's number moves, depending on the kind of the agreement. Group's thread, except {@link #check} and {@link #trouble}. */
 final class MovementRule {

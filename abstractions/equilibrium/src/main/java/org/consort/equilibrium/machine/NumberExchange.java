@@ -15,6 +15,9 @@ import org.consort.View;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +74,9 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public boolean hear(MemberId from, RequestReader in) {
+    public boolean hear(MemberId from, ByteReader in) {
         NumberReport report = NumberReport.read(in);
-        in.done();
+        in.atEnd();
         long known = reports.getOrDefault(from, NumberReport.SILENT).number();
         if (report.number() >= known) {
             put(from, report);
@@ -152,7 +155,7 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public void say(RequestWriter out) {
+    public void say(ByteWriter out) {
         own().write(out);
     }
 
@@ -202,18 +205,18 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public Consumer<RequestWriter> save() {
+    public Consumer<ByteWriter> save() {
         Map<MemberId, NumberReport> all = new TreeMap<>(reports);
         return out -> {
-            out.i32(all.size());
-            all.forEach((member, report) -> report.write(out.member(member)));
+            out.putInt(all.size());
+            all.forEach((member, report) -> report.write(out.putId(member)));
         };
     }
 
     @Override
-    public void restore(RequestReader in) {
-        for (int left = in.i32(0, Limits.ROWS); left > 0; left--) {
-            MemberId member = in.member();
+    public void restore(ByteReader in) {
+        for (int left = in.getInt(0, Limits.ROWS); left > 0; left--) {
+            MemberId member = in.getId();
             if (reports.put(member, NumberReport.read(in)) != null) {
                 throw new MalformedException("two reports of " + member);
             }

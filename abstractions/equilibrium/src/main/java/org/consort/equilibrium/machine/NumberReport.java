@@ -1,5 +1,9 @@
 package org.consort.equilibrium.machine;
 
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+
 /**
  * The number that one member holds, as it reports it to others. Zero is always positive.
  *
@@ -17,22 +21,22 @@ record NumberReport(long number, boolean proposed, double input, boolean holds, 
     /** The report of a member that was not heard of yet. */
     static final NumberReport SILENT = new NumberReport(0, false, 0, false, 0);
 
-    static NumberReport read(RequestReader in) {
-        long number = in.natural();
-        int flags = in.u8();
-        NumberReport report =
-                new NumberReport(number, (flags & PROPOSED) != 0, in.f64(), (flags & HOLDS) != 0, in.f64());
+    static NumberReport read(ByteReader in) {
+        long number = in.getLong(0, Long.MAX_VALUE);
+        int flags = in.getByte();
+        NumberReport report = new NumberReport(
+                number, (flags & PROPOSED) != 0, in.getFiniteDouble(), (flags & HOLDS) != 0, in.getFiniteDouble());
         if (flags > (PROPOSED | HOLDS) || !report.proposed && report.input != 0 || !report.holds && report.value != 0) {
             throw new MalformedException("an invalid report: " + report);
         }
         return report;
     }
 
-    void write(RequestWriter out) {
-        out.i64(number)
-                .u8((proposed ? PROPOSED : 0) | (holds ? HOLDS : 0))
-                .f64(input)
-                .f64(value);
+    void write(ByteWriter out) {
+        out.putLong(number)
+                .putByte((proposed ? PROPOSED : 0) | (holds ? HOLDS : 0))
+                .putDouble(input)
+                .putDouble(value);
     }
 
     NumberReport propose(double x) {

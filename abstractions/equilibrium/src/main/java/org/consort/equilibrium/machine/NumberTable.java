@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** The reports of the members of a view for one agreement on a number, the oldest member's first. */
 final class NumberTable extends HeldValue {
@@ -19,17 +21,17 @@ final class NumberTable extends HeldValue {
         this.reports = List.copyOf(reports);
     }
 
-    static NumberTable read(RequestReader in) {
+    static NumberTable read(ByteReader in) {
         List<NumberReport> reports = new ArrayList<>();
-        for (int left = in.i32(0, Limits.ROWS); left > 0; left--) {
+        for (int left = in.getInt(0, Limits.ROWS); left > 0; left--) {
             reports.add(NumberReport.read(in));
         }
         return new NumberTable(reports);
     }
 
     @Override
-    void write(RequestWriter out) {
-        out.i32(reports.size());
+    void write(ByteWriter out) {
+        out.putInt(reports.size());
         reports.forEach(report -> report.write(out));
     }
 

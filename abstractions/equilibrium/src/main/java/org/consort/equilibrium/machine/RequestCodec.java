@@ -7,6 +7,10 @@ import org.consort.equilibrium.Average;
 import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
+import org.consort.models.Names;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /** Encodes log entries. The first byte is the kind of the request. */
 final class RequestCodec {
@@ -25,13 +29,13 @@ final class RequestCodec {
     private RequestCodec() {}
 
     static ByteBuffer open(String name, AgreementKind<?> kind) {
-        RequestWriter out = new RequestWriter().u8(OPEN).text(name);
+        ByteWriter out = Names.write(new ByteWriter().putByte(OPEN), name);
         write(out, kind);
-        return out.done();
+        return out.buffer();
     }
 
     static ByteBuffer drop(String name) {
-        return new RequestWriter().u8(DROP).text(name).done();
+        return Names.write(new ByteWriter().putByte(DROP), name).buffer();
     }
 
     /**
@@ -41,41 +45,41 @@ final class RequestCodec {
      * @param held the value that the digest stands for; only the oldest member sends it
      */
     static ByteBuffer report(long id, long view, ValueDigest digest, Optional<HeldValue> held) {
-        RequestWriter out = new RequestWriter().u8(REPORT).i64(id).i64(view);
+        ByteWriter out = new ByteWriter().putByte(REPORT).putLong(id).putLong(view);
         digest.write(out);
         held.ifPresent(each -> each.write(out));
-        return out.done();
+        return out.buffer();
     }
 
     /** The sender's last report is no longer true. */
     static ByteBuffer retract(long id) {
-        return new RequestWriter().u8(RETRACT).i64(id).done();
+        return new ByteWriter().putByte(RETRACT).putLong(id).buffer();
     }
 
     static ByteBuffer freeze(long id) {
-        return new RequestWriter().u8(FREEZE).i64(id).done();
+        return new ByteWriter().putByte(FREEZE).putLong(id).buffer();
     }
 
-    static void write(RequestWriter out, AgreementKind<?> kind) {
+    static void write(ByteWriter out, AgreementKind<?> kind) {
         if (kind instanceof Midpoint midpoint) {
-            out.u8(MIDPOINT).f64(midpoint.epsilon());
+            out.putByte(MIDPOINT).putDouble(midpoint.epsilon());
         } else if (kind instanceof Average average) {
-            out.u8(AVERAGE).f64(average.epsilon());
+            out.putByte(AVERAGE).putDouble(average.epsilon());
         } else if (kind instanceof CustomKind own) {
-            out.u8(OWN).f64(own.epsilon()).text(own.function());
+            Names.write(out.putByte(OWN).putDouble(own.epsilon()), own.function());
         } else {
-            out.u8(JOIN);
+            out.putByte(JOIN);
         }
     }
 
-    static AgreementKind<?> readKind(RequestReader in) {
-        int kind = in.u8();
+    static AgreementKind<?> readKind(ByteReader in) {
+        int kind = in.getByte();
         try {
             return switch (kind) {
                 case JOIN -> new MaxMap();
-                case MIDPOINT -> new Midpoint(in.f64());
-                case AVERAGE -> new Average(in.f64());
-                case OWN -> own(in.f64(), in.name());
+                case MIDPOINT -> new Midpoint(in.getFiniteDouble());
+                case AVERAGE -> new Average(in.getFiniteDouble());
+                case OWN -> own(in.getFiniteDouble(), Names.read(in));
                 default -> throw new MalformedException("an agreement of kind " + kind);
             };
         } catch (IllegalArgumentException e) {

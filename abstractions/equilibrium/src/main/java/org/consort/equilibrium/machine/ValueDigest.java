@@ -3,6 +3,8 @@ package org.consort.equilibrium.machine;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** The SHA-256 digest of a held value. Two members with the same digest hold the same value. */
 record ValueDigest(long first, long second, long third, long fourth) {
@@ -17,11 +19,11 @@ record ValueDigest(long first, long second, long third, long fourth) {
         }
     }
 
-    static ValueDigest read(RequestReader in) {
-        return new ValueDigest(in.i64(), in.i64(), in.i64(), in.i64());
+    static ValueDigest read(ByteReader in) {
+        return new ValueDigest(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
-    void write(RequestWriter out) {
-        out.i64(first).i64(second).i64(third).i64(fourth);
+    void write(ByteWriter out) {
+        out.putLong(first).putLong(second).putLong(third).putLong(fourth);
     }
 }

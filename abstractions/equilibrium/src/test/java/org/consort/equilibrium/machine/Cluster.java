@@ -20,6 +20,7 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.equilibrium.Equilibrium;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.testkit.abstraction.OrderedEntry;
@@ -268,7 +269,7 @@ final class Cluster {
 
         /** The replicated part of the state. */
         private byte[] ledgers() {
-            RequestWriter out = new RequestWriter();
+            ByteWriter out = new ByteWriter();
             ((EquilibriumStateMachine) machine)
                     .state()
                     .all()

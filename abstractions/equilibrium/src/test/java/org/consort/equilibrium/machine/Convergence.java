@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.MaxMap;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
@@ -85,10 +87,10 @@ final class Convergence {
                 .exchange();
     }
 
-    private static RequestReader said(Cluster.Node node) {
-        RequestWriter out = new RequestWriter();
+    private static ByteReader said(Cluster.Node node) {
+        ByteWriter out = new ByteWriter();
         exchange(node).say(out);
-        return new RequestReader(out.done());
+        return ByteReader.of(out.buffer());
     }
 
     /** The difference between the greatest and the smallest value that a member holds. */

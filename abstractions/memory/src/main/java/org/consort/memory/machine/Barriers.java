@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.memory.MemoryError;
+import org.consort.models.DeclinedException;
 
 /** The barriers, and the parties that wait at them. A barrier exists for as long as anybody waits at it. */
 final class Barriers {

@@ -12,9 +12,6 @@ final class Limits {
     /** Maximum total size of all regions, whatever is configured. */
     static final long ALL_BYTES = RegionInfo.SIZE_LIMIT;
 
-    /** Maximum length of a name, in bytes. */
-    static final int NAME_BYTES = 64;
-
     /** Maximum size of an entry: twice that of a session's write set. */
     static final int ENTRY_BYTES = 2 * Session.WRITE_SET_BYTES;
 

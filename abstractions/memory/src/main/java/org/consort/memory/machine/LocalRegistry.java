@@ -1,37 +1,30 @@
 package org.consort.memory.machine;
 
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import org.consort.models.ModelRegistry;
 import org.consort.spi.memory.ReleasedWrites;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What this node keeps across the incarnations of its member: the serving state machine, publications of sessions, callers
  * that wait at barriers, and watches. Thread-safe.
  */
-final class LocalRegistry {
+final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounters> {
 
-    private final AtomicReference<@Nullable MemoryStateMachine> serving = new AtomicReference<>();
     private final Map<Long, ReleasedWrites> publications = new ConcurrentHashMap<>();
     private final BarrierCallers barrierCallers = new BarrierCallers();
     private final AtomicLong tokens = new AtomicLong();
     private final Watchers watchers = new Watchers(this);
-    private final MemoryCounters counters = new MemoryCounters();
 
-    /** Makes this the state machine from which users read. Readers that still use the previous one are notified. */
-    void serve(MemoryStateMachine machine) {
-        MemoryStateMachine before = serving.getAndSet(machine);
-        if (before != null && before != machine) {
-            before.state().regions().close();
-        }
+    LocalRegistry() {
+        super(new MemoryCounters());
     }
 
-    /** The state machine that applies the log, or the last one that did; empty before the first. */
-    Optional<MemoryStateMachine> serving() {
-        return Optional.ofNullable(serving.get());
+    /** Readers that still use the previous state are notified. */
+    @Override
+    protected void replaced(MemoryStateMachine machine) {
+        machine.state().regions().close();
     }
 
     /**
@@ -42,7 +35,7 @@ final class LocalRegistry {
      * @param heapBytes maximum heap size of this JVM
      */
     void makeRoom(long comingBytes, long heapBytes) {
-        MemoryStateMachine last = serving.get();
+        MemoryStateMachine last = serving().orElse(null);
         long taken = last == null ? 0 : last.state().regions().takenBytes();
         if (last != null && taken > 0 && taken + comingBytes > heapBytes / 4) {
             last.state().regions().close();
@@ -51,10 +44,6 @@ final class LocalRegistry {
 
     Watchers watchers() {
         return watchers;
-    }
-
-    MemoryCounters counters() {
-        return counters;
     }
 
     /** Registers what a session publishes, and returns its token. */

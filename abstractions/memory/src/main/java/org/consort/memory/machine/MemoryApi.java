@@ -20,6 +20,7 @@ import org.consort.memory.Memory;
 import org.consort.memory.RegionInfo;
 import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
+import org.consort.models.Names;
 import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.RegionView;
 import org.consort.spi.memory.ReleasedWrites;
@@ -48,12 +49,12 @@ final class MemoryApi implements Memory, MemoryBackend {
             throw new IllegalArgumentException(
                     "a region of " + sizeBytes + " bytes: use 1 to " + RegionInfo.SIZE_LIMIT);
         }
-        return submit(RequestCodec.create(RegionNames.check(region), sizeBytes, limitBytes), ResponseCodec::number);
+        return submit(RequestCodec.create(Names.check("name", region), sizeBytes, limitBytes), ResponseCodec::number);
     }
 
     @Override
     public CompletableFuture<Reply<Long>> drop(String region) {
-        return submit(RequestCodec.drop(RegionNames.check(region)), ResponseCodec::index);
+        return submit(RequestCodec.drop(Names.check("name", region)), ResponseCodec::index);
     }
 
     @Override
@@ -70,7 +71,7 @@ final class MemoryApi implements Memory, MemoryBackend {
 
     @Override
     public CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties) {
-        RegionNames.check(name);
+        Names.check("name", name);
         if (parties < 1 || parties > BarrierResult.PARTIES) {
             throw new IllegalArgumentException(
                     "a barrier of " + parties + " parties: use 1 to " + BarrierResult.PARTIES);
@@ -98,12 +99,12 @@ final class MemoryApi implements Memory, MemoryBackend {
 
     @Override
     public CompletableFuture<Reply<Long>> leaveBarrier(String barrier) {
-        return submit(RequestCodec.withdraw(RegionNames.check(barrier)), ResponseCodec::index);
+        return submit(RequestCodec.withdraw(Names.check("name", barrier)), ResponseCodec::index);
     }
 
     @Override
     public Registration watch(RegionWatch watch, RegionListener listener) {
-        RegionNames.check(watch.region());
+        Names.check("name", watch.region());
         return registry.watchers().add(watch, requireNonNull(listener, "listener"));
     }
 

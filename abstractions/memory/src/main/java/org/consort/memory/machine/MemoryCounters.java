@@ -1,10 +1,9 @@
 package org.consort.memory.machine;
 
 import java.util.concurrent.atomic.LongAdder;
+import org.consort.models.ModelCounters;
 
-/** Counters of this node, across all incarnations of its member. */
-final class MemoryCounters {
-    final LongAdder refused = new LongAdder();
-    final LongAdder malformed = new LongAdder();
+/** The counters that this model adds. Any thread. */
+final class MemoryCounters extends ModelCounters {
     final LongAdder compacted = new LongAdder();
 }

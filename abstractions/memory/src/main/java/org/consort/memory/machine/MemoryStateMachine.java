@@ -9,10 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.consort.Delivery;
-import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Reply;
@@ -20,37 +18,31 @@ import org.consort.View;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.MemoryError;
 import org.consort.memory.RegionInfo;
+import org.consort.models.DeclinedException;
+import org.consort.models.ModelStateMachine;
+import org.consort.models.Names;
+import org.consort.models.Responses;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.memory.ReleasedWrites;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
-import org.jspecify.annotations.Nullable;
 
 /** Applies the entries of the log, the same at every member. Each request is executed completely or not at all. */
-final class MemoryStateMachine implements StateMachine {
+final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final StateMachineContext context;
     private final LocalRegistry registry;
-    private final MemberId self;
-    private final AtomicReference<@Nullable MemoryState> restored = new AtomicReference<>();
     private volatile MemoryState state = new MemoryState();
     private volatile boolean stopped;
     private final AtomicBoolean armed = new AtomicBoolean();
-    private boolean serves;
     private long line;
 
     MemoryStateMachine(StateMachineContext context, LocalRegistry registry) {
-        this.context = context;
+        super(context, registry.counters());
         this.registry = registry;
-        this.self = context.group().self();
-    }
-
-    /** Any thread. */
-    StateMachineContext context() {
-        return context;
     }
 
     /** The current state. Any thread, but only the group's thread may use its barriers. */
@@ -64,28 +56,21 @@ final class MemoryStateMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer apply(Entry entry) {
-        enter();
+    protected ByteBuffer execute(Entry entry, ByteReader in) {
         try {
-            if (entry.length() > Limits.ENTRY_BYTES) {
-                throw new MalformedException("an entry of " + entry.length() + " bytes");
-            }
-            RequestReader in = new RequestReader(entry.payload());
-            return act(in.u8(), entry, in);
-        } catch (DeclinedException declined) {
-            registry.counters().refused.increment();
-            return entry.isLocal() ? ResponseCodec.refused(declined.reason(), declined.detail()) : NOTHING;
-        } catch (MalformedException e) {
-            registry.counters().malformed.increment();
-            return entry.isLocal()
-                    ? ResponseCodec.refused(MemoryError.MALFORMED, String.valueOf(e.getMessage()))
-                    : NOTHING;
+            checkLength(entry, Limits.ENTRY_BYTES);
+            return dispatch(in.getByte(), entry, in);
         } finally {
             state.at(entry.epoch(), entry.index());
         }
     }
 
-    private ByteBuffer act(int kind, Entry entry, RequestReader in) {
+    @Override
+    protected ByteBuffer malformed(String why) {
+        return Responses.refused(MemoryError.MALFORMED, why);
+    }
+
+    private ByteBuffer dispatch(int kind, Entry entry, ByteReader in) {
         return switch (kind) {
             case RequestCodec.WRITE -> write(entry, in);
             case RequestCodec.CREATE -> create(entry, in);
@@ -97,8 +82,8 @@ final class MemoryStateMachine implements StateMachine {
         };
     }
 
-    private ByteBuffer write(Entry entry, RequestReader in) {
-        long token = in.i64();
+    private ByteBuffer write(Entry entry, ByteReader in) {
+        long token = in.getLong();
         ReleasedWrites.Fate fate = ReleasedWrites.Fate.RETURNED;
         try {
             WriteOperation operation = WriteOperation.read(in, state.regions());
@@ -107,7 +92,7 @@ final class MemoryStateMachine implements StateMachine {
             // Before it looks for watches: one that is added now begins either before this entry or after it.
             state.at(entry.epoch(), entry.index());
             registry.watchers().wrote(this, entry.index(), operation);
-            return entry.isLocal() && operation.isAnswered() ? ResponseCodec.number(before) : NOTHING;
+            return entry.isLocal() && operation.isAnswered() ? Responses.number(before) : NOTHING;
         } finally {
             // Settle it before the next entry is written: a session that reads its own write must not miss later
             // writes.
@@ -117,11 +102,11 @@ final class MemoryStateMachine implements StateMachine {
         }
     }
 
-    private ByteBuffer create(Entry entry, RequestReader in) {
-        String name = in.name();
-        long size = in.i64(1, RegionInfo.SIZE_LIMIT);
-        long limit = Math.min(in.i64(0, Long.MAX_VALUE), Limits.ALL_BYTES);
-        in.done();
+    private ByteBuffer create(Entry entry, ByteReader in) {
+        String name = Names.read(in);
+        long size = in.getLong(1, RegionInfo.SIZE_LIMIT);
+        long limit = Math.min(in.getLong(0, Long.MAX_VALUE), Limits.ALL_BYTES);
+        in.atEnd();
         Regions regions = state.regions();
         RegionBytes there = regions.get(name);
         if (there != null) {
@@ -139,7 +124,7 @@ final class MemoryStateMachine implements StateMachine {
                     "there are " + Limits.REGIONS + " regions, no more are possible: drop one first");
         }
         regions.add(new RegionBytes(name, entry.index(), size));
-        return ResponseCodec.number(entry.index());
+        return Responses.number(entry.index());
     }
 
     private static ByteBuffer existing(RegionBytes there, long size) {
@@ -149,27 +134,27 @@ final class MemoryStateMachine implements StateMachine {
                     "region '" + there.name() + "' already exists and has " + there.sizeBytes() + " bytes, not "
                             + size);
         }
-        return ResponseCodec.number(there.id());
+        return Responses.number(there.id());
     }
 
-    private ByteBuffer drop(Entry entry, RequestReader in) {
-        RegionBytes region = state.regions().named(in.name());
-        in.done();
+    private ByteBuffer drop(Entry entry, ByteReader in) {
+        RegionBytes region = state.regions().named(Names.read(in));
+        in.atEnd();
         state.regions().remove(region);
         state.at(entry.epoch(), entry.index());
         registry.watchers().dropped(this, entry.index(), region.name());
         return NOTHING;
     }
 
-    private ByteBuffer arrive(Entry entry, RequestReader in) {
-        long token = in.i64();
-        String name = in.name();
-        int parties = in.i32(1, BarrierResult.PARTIES);
+    private ByteBuffer arrive(Entry entry, ByteReader in) {
+        long token = in.getLong();
+        String name = Names.read(in);
+        int parties = in.getInt(1, BarrierResult.PARTIES);
         Set<Long> givenUp = new HashSet<>();
-        for (int left = in.i32(0, BarrierResult.PARTIES); left > 0; left--) {
-            givenUp.add(in.i64());
+        for (int left = in.getInt(0, BarrierResult.PARTIES); left > 0; left--) {
+            givenUp.add(in.getLong());
         }
-        in.done();
+        in.atEnd();
         if (!givenUp.isEmpty()) {
             removeOwn(entry, name, earlier -> givenUp.contains(earlier.token()));
         }
@@ -179,28 +164,28 @@ final class MemoryStateMachine implements StateMachine {
             if (entry.isLocal()) {
                 registry.barrierCallers().find(name, token).ifPresent(caller -> attach(caller, arrival));
             }
-            return ResponseCodec.waiting();
+            return Responses.waiting();
         }
-        Receipt receipt = new Receipt(entry.epoch(), entry.index());
+        Receipt receipt = receipt(entry);
         for (int i = 0; i < passed.size(); i++) {
             tell(passed.get(i), new Reply.Done<>(receipt, new BarrierResult(entry.index(), i)));
         }
-        return ResponseCodec.number(passed.size() - 1);
+        return Responses.number(passed.size() - 1);
     }
 
     private void attach(BarrierCallers.Caller caller, BarrierArrival arrival) {
         arrival.caller(Optional.of(caller));
         var unused = caller.future()
-                .whenComplete((reply, failure) -> context.execute(() -> {
+                .whenComplete((reply, failure) -> context().execute(() -> {
                     if (arrival.isGivenUp()) {
                         abandon(caller.barrier(), arrival);
                     }
                 }));
     }
 
-    private ByteBuffer withdraw(Entry entry, RequestReader in) {
-        String name = in.name();
-        in.done();
+    private ByteBuffer withdraw(Entry entry, ByteReader in) {
+        String name = Names.read(in);
+        in.atEnd();
         state.barriers()
                 .remove(name, arrival -> arrival.member().equals(entry.sender()))
                 .forEach(arrival -> tell(
@@ -210,10 +195,10 @@ final class MemoryStateMachine implements StateMachine {
     }
 
     /** Removes an arrival of the sender for which no caller waits any more. */
-    private ByteBuffer abandon(Entry entry, RequestReader in) {
-        String name = in.name();
-        long index = in.i64();
-        in.done();
+    private ByteBuffer abandon(Entry entry, ByteReader in) {
+        String name = Names.read(in);
+        long index = in.getLong();
+        in.atEnd();
         // Don't check whether a caller waits: only one member knows that, and it is the one that sent the entry.
         removeOwn(entry, name, arrival -> arrival.index() == index);
         return NOTHING;
@@ -229,7 +214,7 @@ final class MemoryStateMachine implements StateMachine {
     private void tell(BarrierArrival arrival, Reply<BarrierResult> reply) {
         arrival.takeCaller().ifPresent(caller -> {
             registry.barrierCallers().remove(caller);
-            context.complete(() -> caller.future().complete(reply));
+            context().complete(() -> caller.future().complete(reply));
         });
     }
 
@@ -265,30 +250,25 @@ final class MemoryStateMachine implements StateMachine {
     }
 
     @Override
-    public Snapshot snapshot() {
-        enter();
+    protected Snapshot capture() {
         return new StateSnapshot(state);
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
+    protected MemoryState read(InputStream in) throws IOException {
         long heap = Runtime.getRuntime().maxMemory();
-        restored.set(new StateReader(in, read -> registry.makeRoom(read, heap)).read());
+        return StateSnapshot.FORMAT.read(
+                in, content -> new StateReader(content, read -> registry.makeRoom(read, heap)).read());
     }
 
-    /** Starts to serve, and takes over the state that {@link #restore} read on another thread. Called before anything else on the group's thread. */
-    private void enter() {
-        if (serves && restored.get() == null) {
-            return;
-        }
-        MemoryState saved = restored.getAndSet(null);
-        if (saved != null) {
+    @Override
+    protected void begin(Optional<MemoryState> restored) {
+        restored.ifPresent(saved -> {
             leaveBarriers();
             MemoryState before = state;
             state = saved;
             before.regions().close();
-        }
-        serves = true;
+        });
         registry.serve(this);
         registry.watchers().begin(this, line);
         abandonOwn();
@@ -301,7 +281,7 @@ final class MemoryStateMachine implements StateMachine {
     private void abandonOwn() {
         for (Barriers.Barrier barrier : state.barriers().all()) {
             for (BarrierArrival arrival : barrier.arrivals()) {
-                if (arrival.member().equals(self) && !arrival.hasCaller()) {
+                if (arrival.member().equals(self()) && !arrival.hasCaller()) {
                     abandon(barrier.name(), arrival);
                 }
             }
@@ -309,13 +289,14 @@ final class MemoryStateMachine implements StateMachine {
     }
 
     private void abandon(String barrier, BarrierArrival arrival) {
-        var unused = context.submit(RequestCodec.abandon(barrier, arrival.index()), Delivery.ATOMIC)
+        var unused = context()
+                .submit(RequestCodec.abandon(barrier, arrival.index()), Delivery.ATOMIC)
                 .thenAccept(this::abandoned);
     }
 
     private void abandoned(Outcome outcome) {
         if (outcome instanceof Outcome.Rejected && armed.compareAndSet(false, true)) {
-            context.callAfter(AGAIN_NANOS, 0);
+            context().callAfter(AGAIN_NANOS, 0);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.memory.MemoryError;
+import org.consort.models.DeclinedException;
 import org.consort.spi.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consort.models.Names;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.ReleasedWrites;
 import org.consort.spi.memory.WrittenRange;
@@ -18,7 +20,7 @@ final class RequestCodec {
     static final int WITHDRAW = 5;
     static final int ABANDON = 6;
 
-    private static final int NAME = 1 + Limits.NAME_BYTES;
+    private static final int NAME = 1 + Names.LIMIT;
     private static final int RUN = Long.BYTES + Integer.BYTES;
     private static final int GROUP = Long.BYTES + Integer.BYTES;
     private static final int ATOMIC = 2 + 4 * Long.BYTES;
@@ -36,22 +38,22 @@ final class RequestCodec {
         for (WrittenRange run : runs) {
             size += RUN + run.bytes().length;
         }
-        RequestWriter out = new RequestWriter(size).u8(WRITE).i64(token).i32(groups.size());
+        ByteWriter out = new ByteWriter(size).putByte(WRITE).putLong(token).putInt(groups.size());
         for (List<WrittenRange> group : groups) {
-            out.i64(group.get(0).region()).i32(group.size());
-            group.forEach(run -> out.i64(run.offset()).i32(run.bytes().length).raw(run.bytes()));
+            out.putLong(group.get(0).region()).putInt(group.size());
+            group.forEach(run -> out.putLong(run.offset()).putBytes(run.bytes()));
         }
-        atomic.ifPresentOrElse(operation -> write(out, operation), () -> out.u8(0));
-        return out.done();
+        atomic.ifPresentOrElse(operation -> write(out, operation), () -> out.putByte(0));
+        return out.buffer();
     }
 
-    private static void write(RequestWriter out, AtomicOperation atomic) {
-        out.u8(1 + atomic.kind().ordinal())
-                .i64(atomic.region())
-                .i64(atomic.offset())
-                .u8(atomic.type().ordinal())
-                .i64(atomic.expected())
-                .i64(atomic.operand());
+    private static void write(ByteWriter out, AtomicOperation atomic) {
+        out.putByte(1 + atomic.kind().ordinal())
+                .putLong(atomic.region())
+                .putLong(atomic.offset())
+                .putByte(atomic.type().ordinal())
+                .putLong(atomic.expected())
+                .putLong(atomic.operand());
     }
 
     private static List<List<WrittenRange>> groups(List<WrittenRange> runs) {
@@ -73,40 +75,37 @@ final class RequestCodec {
      * @param limitBytes maximum total size of all regions, as configured at the member that sends the request
      */
     static ByteBuffer create(String region, long sizeBytes, long limitBytes) {
-        return new RequestWriter(1 + NAME + 2 * Long.BYTES)
-                .u8(CREATE)
-                .name(region)
-                .i64(sizeBytes)
-                .i64(limitBytes)
-                .done();
+        return Names.write(new ByteWriter(1 + NAME + 2 * Long.BYTES).putByte(CREATE), region)
+                .putLong(sizeBytes)
+                .putLong(limitBytes)
+                .buffer();
     }
 
     static ByteBuffer drop(String region) {
-        return new RequestWriter(1 + NAME).u8(DROP).name(region).done();
+        return Names.write(new ByteWriter(1 + NAME).putByte(DROP), region).buffer();
     }
 
     /** @param givenUp the tokens of earlier arrivals of this member that no longer count */
     static ByteBuffer arrive(long token, String barrier, int parties, List<Long> givenUp) {
-        RequestWriter out = new RequestWriter(1 + NAME + 2 * Integer.BYTES + (1 + givenUp.size()) * Long.BYTES)
-                .u8(ARRIVE)
-                .i64(token)
-                .name(barrier)
-                .i32(parties)
-                .i32(givenUp.size());
-        givenUp.forEach(out::i64);
-        return out.done();
+        ByteWriter out = Names.write(
+                        new ByteWriter(1 + NAME + 2 * Integer.BYTES + (1 + givenUp.size()) * Long.BYTES)
+                                .putByte(ARRIVE)
+                                .putLong(token),
+                        barrier)
+                .putInt(parties)
+                .putInt(givenUp.size());
+        givenUp.forEach(out::putLong);
+        return out.buffer();
     }
 
     static ByteBuffer withdraw(String barrier) {
-        return new RequestWriter(1 + NAME).u8(WITHDRAW).name(barrier).done();
+        return Names.write(new ByteWriter(1 + NAME).putByte(WITHDRAW), barrier).buffer();
     }
 
     /** Removes the sender's arrival with this index, for which no caller waits any more. */
     static ByteBuffer abandon(String barrier, long arrival) {
-        return new RequestWriter(1 + NAME + Long.BYTES)
-                .u8(ABANDON)
-                .name(barrier)
-                .i64(arrival)
-                .done();
+        return Names.write(new ByteWriter(1 + NAME + Long.BYTES).putByte(ABANDON), barrier)
+                .putLong(arrival)
+                .buffer();
     }
 }

@@ -2,58 +2,56 @@ package org.consort.memory.machine;
 
 import static java.util.Objects.requireNonNull;
 
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
-import org.consort.MemberId;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.RegionInfo;
+import org.consort.models.ByteStreamReader;
+import org.consort.models.Names;
+import org.consort.models.SnapshotFormat;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 
-/** Reads what {@link StateSnapshot} wrote, chunk by chunk. Checks everything, and throws an {@link IOException} if the data is invalid. */
+/** Reads what {@link StateSnapshot} wrote, chunk by chunk. Checks everything, and throws {@link MalformedException} if the data is invalid. */
 final class StateReader {
 
-    private static final int BUFFER_BYTES = 1 << 16;
-
-    private final DataInputStream in;
+    private final ByteStreamReader in;
     private final LongConsumer progress;
     private long taken;
     private final byte[] bytes = new byte[(int) RegionBytes.CHUNK_BYTES];
 
     /** @param progress called from time to time with the memory that the state takes so far, in bytes */
-    StateReader(InputStream in, LongConsumer progress) {
+    StateReader(ByteStreamReader in, LongConsumer progress) {
         this.progress = progress;
-        this.in = new DataInputStream(new BufferedInputStream(in, BUFFER_BYTES));
+        this.in = in;
     }
 
     MemoryState read() throws IOException {
-        check(in.readInt() == StateSnapshot.MAGIC, "it does not begin like a snapshot of a memory");
+        ByteReader head = in.getSection(SnapshotFormat.ANY_LENGTH);
         MemoryState state = new MemoryState();
-        state.at(natural(), natural());
+        state.at(natural(head), natural(head));
         long last = -1;
-        for (int left = count(Limits.REGIONS); left > 0; left--) {
-            last = readRegion(state, last);
+        for (int left = head.getInt(0, Limits.REGIONS); left > 0; left--) {
+            last = readRegion(head, state, last);
         }
-        readBarriers(state);
+        readBarriers(head, state);
+        head.atEnd();
         readChunks(state.regions().all());
-        check(number() == StateSnapshot.END, "it does not end where it should");
         return state;
     }
 
-    private long readRegion(MemoryState state, long last) throws IOException {
-        String name = in.readUTF();
-        long id = natural();
-        long size = natural();
+    private long readRegion(ByteReader head, MemoryState state, long last) {
+        String name = Names.read(head);
+        long id = natural(head);
+        long size = natural(head);
         Regions regions = state.regions();
-        check(
-                RegionNames.isName(name)
-                        && id > last
+        in.check(
+                id > last
                         && id <= state.index()
                         && size >= 1
                         && size <= RegionInfo.SIZE_LIMIT
@@ -64,35 +62,25 @@ final class StateReader {
         return id;
     }
 
-    private void readBarriers(MemoryState state) throws IOException {
+    private void readBarriers(ByteReader head, MemoryState state) {
         String before = "";
-        for (int left = count(Limits.ARRIVALS); left > 0; left--) {
-            String name = in.readUTF();
-            check(RegionNames.isName(name) && name.compareTo(before) > 0, "barriers out of order");
+        for (int left = head.getInt(0, Limits.ARRIVALS); left > 0; left--) {
+            String name = Names.read(head);
+            in.check(name.compareTo(before) > 0, "barriers out of order");
             before = name;
-            int parties = count(BarrierResult.PARTIES);
-            int arrivals = count(parties);
-            check(arrivals > 0 && arrivals < parties, "an invalid barrier");
-            readArrivals(state, name, parties, arrivals);
+            int parties = head.getInt(0, BarrierResult.PARTIES);
+            readArrivals(head, state, name, parties);
         }
-        check(state.barriers().waiting() <= Limits.ARRIVALS, "too many parties wait");
+        in.check(state.barriers().waiting() <= Limits.ARRIVALS, "too many parties wait");
     }
 
-    private void readArrivals(MemoryState state, String name, int parties, int count) throws IOException {
+    private void readArrivals(ByteReader head, MemoryState state, String name, int parties) {
         long last = -1;
-        for (int left = count; left > 0; left--) {
-            long index = natural();
-            check(index > last && index <= state.index(), "arrivals out of order");
+        for (int left = head.getInt(1, parties - 1); left > 0; left--) {
+            long index = natural(head);
+            in.check(index > last && index <= state.index(), "arrivals out of order");
             last = index;
-            state.barriers().adopt(name, parties, new BarrierArrival(index, readMember(), in.readLong()));
-        }
-    }
-
-    private MemberId readMember() throws IOException {
-        try {
-            return new MemberId(in.readUTF(), in.readLong());
-        } catch (IllegalArgumentException e) {
-            throw new IOException("the snapshot of the memory is invalid: an invalid member waits", e);
+            state.barriers().adopt(name, parties, new BarrierArrival(index, head.getId(), head.getLong()));
         }
     }
 
@@ -105,16 +93,16 @@ final class StateReader {
             count += region.chunkCount();
         }
         for (int number = number(); number != FrozenChunks.NO_MORE; number = number()) {
-            check(number >= 0 && number < count, "chunk " + number + " of " + count);
+            in.check(number >= 0 && number < count, "chunk " + number + " of " + count);
             Map.Entry<Integer, RegionBytes> first = requireNonNull(firsts.floorEntry(number));
             readChunk(first.getValue(), number - first.getKey());
         }
     }
 
     private void readChunk(RegionBytes region, int number) throws IOException {
-        check(!region.has(number), "a duplicate chunk");
+        in.check(!region.has(number), "a duplicate chunk");
         long[] chunk = new long[region.wordsOf(number)];
-        in.readFully(bytes, 0, chunk.length * Long.BYTES);
+        in.getRaw(bytes, chunk.length * Long.BYTES);
         ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().get(chunk);
         checkTail(region, number, chunk);
         region.adopt(number, chunk);
@@ -123,33 +111,18 @@ final class StateReader {
     }
 
     /** The unused bytes after the end of a region must be 0. */
-    private static void checkTail(RegionBytes region, int number, long[] chunk) throws IOException {
+    private void checkTail(RegionBytes region, int number, long[] chunk) {
         int rest = (int) (region.sizeBytes() & 7);
         if (number == region.chunkCount() - 1 && rest > 0) {
-            check(chunk[chunk.length - 1] >>> 8 * rest == 0, "bytes after the end of a region");
+            in.check(chunk[chunk.length - 1] >>> 8 * rest == 0, "bytes after the end of a region");
         }
     }
 
-    /** Numbers between chunks are little-endian, as the chunks are. */
     private int number() throws IOException {
-        return Integer.reverseBytes(in.readInt());
+        return in.fields(Integer.BYTES).getInt();
     }
 
-    private long natural() throws IOException {
-        long value = in.readLong();
-        check(value >= 0, "a negative number");
-        return value;
-    }
-
-    private int count(int most) throws IOException {
-        int count = in.readInt();
-        check(count >= 0 && count <= most, "a count of " + count);
-        return count;
-    }
-
-    private static void check(boolean holds, String otherwise) throws IOException {
-        if (!holds) {
-            throw new IOException("the snapshot of the memory is invalid: " + otherwise);
-        }
+    private static long natural(ByteReader fields) {
+        return fields.getLong(0, Long.MAX_VALUE);
     }
 }

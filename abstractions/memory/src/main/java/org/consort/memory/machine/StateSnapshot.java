@@ -1,14 +1,15 @@
 package org.consort.memory.machine;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.LongBuffer;
 import java.util.List;
+import org.consort.models.ByteStreamWriter;
+import org.consort.models.Names;
+import org.consort.models.SnapshotFormat;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
@@ -18,8 +19,7 @@ import org.consort.spi.model.Snapshot;
  */
 final class StateSnapshot implements Snapshot {
 
-    static final int MAGIC = 0x434d4d32;
-    static final int END = 0x454e4421;
+    static final SnapshotFormat FORMAT = new SnapshotFormat(MemoryFactory.NAME, 0x434d4d32);
 
     private final byte[] head;
     private final FrozenChunks chunks;
@@ -34,8 +34,12 @@ final class StateSnapshot implements Snapshot {
     }
 
     @Override
-    public void writeTo(OutputStream out) throws IOException {
-        out.write(head);
+    public void writeTo(OutputStream stream) throws IOException {
+        FORMAT.write(stream, this::write);
+    }
+
+    private void write(ByteStreamWriter out) throws IOException {
+        out.putBytes(head);
         ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES + (int) RegionBytes.CHUNK_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN);
         int number;
@@ -43,10 +47,8 @@ final class StateSnapshot implements Snapshot {
             LongBuffer words = buffer.clear().position(Integer.BYTES).asLongBuffer();
             number = chunks.next(words);
             buffer.putInt(0, number);
-            out.write(buffer.array(), 0, Integer.BYTES + words.position() * Long.BYTES);
+            out.putRaw(buffer.array(), 0, Integer.BYTES + words.position() * Long.BYTES);
         } while (number != FrozenChunks.NO_MORE);
-        out.write(buffer.putInt(0, END).array(), 0, Integer.BYTES);
-        out.flush();
     }
 
     @Override
@@ -55,37 +57,31 @@ final class StateSnapshot implements Snapshot {
     }
 
     private static byte[] head(MemoryState state) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeInt(MAGIC);
-            out.writeLong(state.epoch());
-            out.writeLong(state.index());
-            List<RegionBytes> regions = state.regions().all();
-            out.writeInt(regions.size());
-            for (RegionBytes region : regions) {
-                out.writeUTF(region.name());
-                out.writeLong(region.id());
-                out.writeLong(region.sizeBytes());
-            }
-            out.writeInt(state.barriers().all().size());
-            for (Barriers.Barrier barrier : state.barriers().all()) {
-                write(out, barrier);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        ByteWriter out = new ByteWriter();
+        out.putLong(state.epoch());
+        out.putLong(state.index());
+        List<RegionBytes> regions = state.regions().all();
+        out.putInt(regions.size());
+        for (RegionBytes region : regions) {
+            Names.write(out, region.name());
+            out.putLong(region.id());
+            out.putLong(region.sizeBytes());
         }
-        return bytes.toByteArray();
+        out.putInt(state.barriers().all().size());
+        for (Barriers.Barrier barrier : state.barriers().all()) {
+            write(out, barrier);
+        }
+        return out.toBytes();
     }
 
-    private static void write(DataOutputStream out, Barriers.Barrier barrier) throws IOException {
-        out.writeUTF(barrier.name());
-        out.writeInt(barrier.parties());
-        out.writeInt(barrier.arrivals().size());
+    private static void write(ByteWriter out, Barriers.Barrier barrier) {
+        Names.write(out, barrier.name());
+        out.putInt(barrier.parties());
+        out.putInt(barrier.arrivals().size());
         for (BarrierArrival arrival : barrier.arrivals()) {
-            out.writeLong(arrival.index());
-            out.writeUTF(arrival.member().name());
-            out.writeLong(arrival.member().incarnation());
-            out.writeLong(arrival.token());
+            out.putLong(arrival.index());
+            out.putId(arrival.member());
+            out.putLong(arrival.token());
         }
     }
 }

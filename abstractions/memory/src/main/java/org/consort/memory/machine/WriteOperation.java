@@ -4,6 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.memory.MemoryError;
+import org.consort.models.DeclinedException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.PrimitiveType;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +20,7 @@ final class WriteOperation {
     private static final AtomicOperation.Kind[] KINDS = AtomicOperation.Kind.values();
     private static final PrimitiveType[] TYPES = PrimitiveType.values();
 
-    private final RequestReader in;
+    private final ByteReader in;
     private final List<Part> parts = new ArrayList<>(2);
     private final List<RegionBytes> touched = new ArrayList<>(1);
     private @Nullable AtomicOperation atomic;
@@ -25,7 +28,7 @@ final class WriteOperation {
     private long before;
     private long after;
 
-    private WriteOperation(RequestReader in) {
+    private WriteOperation(ByteReader in) {
         this.in = in;
     }
 
@@ -35,20 +38,20 @@ final class WriteOperation {
      * @throws MalformedException if the entry can't be decoded
      * @throws DeclinedException if it can't be executed
      */
-    static WriteOperation read(RequestReader in, Regions regions) {
+    static WriteOperation read(ByteReader in, Regions regions) {
         WriteOperation operation = new WriteOperation(in);
-        for (int groups = in.i32(0, Limits.REGIONS); groups > 0; groups--) {
-            RegionBytes region = regions.find(in.i64());
+        for (int groups = in.getInt(0, Limits.REGIONS); groups > 0; groups--) {
+            RegionBytes region = regions.find(in.getLong());
             operation.touch(region);
-            for (int runs = in.i32(1, Integer.MAX_VALUE); runs > 0; runs--) {
-                long offset = in.i64();
-                int length = in.i32(1, Integer.MAX_VALUE);
+            for (int runs = in.getInt(1, Integer.MAX_VALUE); runs > 0; runs--) {
+                long offset = in.getLong();
+                int length = in.getInt(1, Integer.MAX_VALUE);
                 check(region, offset, length);
-                operation.parts.add(new Part(region, offset, in.pass(length), length));
+                operation.parts.add(new Part(region, offset, in.skip(length), length));
             }
         }
-        operation.readAtomic(in.u8(), regions);
-        in.done();
+        operation.readAtomic(in.getByte(), regions);
+        in.atEnd();
         return operation;
     }
 
@@ -56,11 +59,11 @@ final class WriteOperation {
         if (kind == 0) {
             return;
         }
-        RegionBytes region = regions.find(in.i64());
-        long offset = in.i64();
-        int type = in.u8();
-        long expected = in.i64();
-        long operand = in.i64();
+        RegionBytes region = regions.find(in.getLong());
+        long offset = in.getLong();
+        int type = in.getByte();
+        long expected = in.getLong();
+        long operand = in.getLong();
         if (kind > KINDS.length || type >= TYPES.length) {
             throw new MalformedException("operation " + kind + " of a number of type " + type);
         }
@@ -102,7 +105,7 @@ final class WriteOperation {
             touched.forEach(RegionBytes::begin);
         }
         for (Part part : parts) {
-            part.region().write(part.offset(), in.all(), part.position(), part.length());
+            part.region().write(part.offset(), in.buffer(), part.position(), part.length());
         }
         if (atomic != null && target != null) {
             int width = atomic.type().width();
@@ -138,7 +141,7 @@ final class WriteOperation {
 
     /** Reports to a listener what was written, part by part. */
     void report(Listener listener) {
-        ByteBuffer all = in.all();
+        ByteBuffer all = in.buffer();
         for (Part part : parts) {
             listener.wrote(part.region(), part.offset(), all.slice(part.position(), part.length()));
         }

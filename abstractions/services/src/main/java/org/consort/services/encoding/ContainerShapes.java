@@ -43,16 +43,16 @@ final class ContainerShapes {
 
     private record OptionalShape(Shape part) implements Shape {
         @Override
-        public void write(@Nullable Object value, Writer out) throws IOException {
+        public void write(@Nullable Object value, ValueWriter out) throws IOException {
             Optional<?> optional = (Optional<?>) required(value);
-            out.out.writeByte(optional.isPresent() ? 1 : 0);
+            out.fields().putByte(optional.isPresent() ? 1 : 0);
             if (optional.isPresent()) {
                 part.write(optional.get(), out);
             }
         }
 
         @Override
-        public Object read(Reader in) {
+        public Object read(ValueReader in) {
             return ScalarShapes.Boxed.isThere(in) ? Optional.ofNullable(part.read(in)) : Optional.empty();
         }
 
@@ -64,10 +64,10 @@ final class ContainerShapes {
 
     private record ListShape(Shape part) implements Shape {
         @Override
-        public void write(@Nullable Object value, Writer out) throws IOException {
+        public void write(@Nullable Object value, ValueWriter out) throws IOException {
             out.enter();
             Collection<?> list = (Collection<?>) required(value);
-            out.out.writeInt(list.size());
+            out.fields().putInt(list.size());
             for (Object each : list) {
                 part.write(each, out);
             }
@@ -75,7 +75,7 @@ final class ContainerShapes {
         }
 
         @Override
-        public Object read(Reader in) {
+        public Object read(ValueReader in) {
             in.enter();
             int count = in.count(1);
             List<@Nullable Object> list = new ArrayList<>();
@@ -94,7 +94,7 @@ final class ContainerShapes {
 
     private record SetShape(Shape part) implements Shape {
         @Override
-        public void write(@Nullable Object value, Writer out) throws IOException {
+        public void write(@Nullable Object value, ValueWriter out) throws IOException {
             out.enter();
             Set<?> set = (Set<?>) required(value);
             List<byte[]> parts = new ArrayList<>(set.size());
@@ -102,15 +102,15 @@ final class ContainerShapes {
                 parts.add(bytes(part, each));
             }
             parts.sort(Arrays::compareUnsigned);
-            out.out.writeInt(parts.size());
+            out.fields().putInt(parts.size());
             for (byte[] each : parts) {
-                out.out.write(each);
+                out.raw(each);
             }
             out.leave();
         }
 
         @Override
-        public Object read(Reader in) {
+        public Object read(ValueReader in) {
             in.enter();
             int count = in.count(1);
             Set<@Nullable Object> set = new LinkedHashSet<>();
@@ -132,7 +132,7 @@ final class ContainerShapes {
         private record Pair(byte[] key, byte[] value) {}
 
         @Override
-        public void write(@Nullable Object given, Writer out) throws IOException {
+        public void write(@Nullable Object given, ValueWriter out) throws IOException {
             out.enter();
             Map<?, ?> map = (Map<?, ?>) required(given);
             List<Pair> pairs = new ArrayList<>(map.size());
@@ -140,16 +140,16 @@ final class ContainerShapes {
                 pairs.add(new Pair(bytes(key, each.getKey()), bytes(value, each.getValue())));
             }
             Collections.sort(pairs, (a, b) -> Arrays.compareUnsigned(a.key(), b.key()));
-            out.out.writeInt(pairs.size());
+            out.fields().putInt(pairs.size());
             for (Pair each : pairs) {
-                out.out.write(each.key());
-                out.out.write(each.value());
+                out.raw(each.key());
+                out.raw(each.value());
             }
             out.leave();
         }
 
         @Override
-        public Object read(Reader in) {
+        public Object read(ValueReader in) {
             in.enter();
             int count = in.count(2);
             Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
@@ -169,11 +169,11 @@ final class ContainerShapes {
 
     private record ArrayShape(Class<?> type, Shape part) implements Shape {
         @Override
-        public void write(@Nullable Object value, Writer out) throws IOException {
+        public void write(@Nullable Object value, ValueWriter out) throws IOException {
             out.enter();
             Object array = required(value);
             int length = Array.getLength(array);
-            out.out.writeInt(length);
+            out.fields().putInt(length);
             for (int i = 0; i < length; i++) {
                 part.write(Array.get(array, i), out);
             }
@@ -181,7 +181,7 @@ final class ContainerShapes {
         }
 
         @Override
-        public Object read(Reader in) {
+        public Object read(ValueReader in) {
             in.enter();
             // An element takes at least one byte here, and in memory at most as much as a long or a reference.
             Object array = Array.newInstance(type, in.count(1));
@@ -200,7 +200,7 @@ final class ContainerShapes {
 
     private static byte[] bytes(Shape part, @Nullable Object value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        part.write(value, new Writer(bytes));
+        ValueWriter.write(part, value, bytes);
         return bytes.toByteArray();
     }
 

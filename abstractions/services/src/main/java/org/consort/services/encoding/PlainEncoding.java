@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ref.SoftReference;
 import java.lang.reflect.Type;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.WeakHashMap;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
 
@@ -43,16 +44,17 @@ public final class PlainEncoding implements ValueEncoding {
 
     @Override
     public void write(@Nullable Object value, Type type, OutputStream out) throws IOException {
-        shape(type).write(value, new Writer(out));
+        ValueWriter.write(shape(type), value, out);
     }
 
     @Override
     public @Nullable Object read(ByteBuffer in, Type type) {
         try {
-            return shape(type).read(new Reader(in));
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("the bytes of a value end too soon", e);
-        } catch (DateTimeException | ArithmeticException e) {
+            ByteReader fields = ByteReader.of(in);
+            Object value = shape(type).read(new ValueReader(fields));
+            in.position(fields.position());
+            return value;
+        } catch (MalformedException | DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException("the bytes of a value are invalid: " + e.getMessage(), e);
         }
     }

@@ -52,8 +52,8 @@ final class RecordShape implements Shape {
     }
 
     @Override
-    public void write(@Nullable Object value, Writer out) throws IOException {
-        out.out.writeByte(value == null ? 0 : 1);
+    public void write(@Nullable Object value, ValueWriter out) throws IOException {
+        out.fields().putByte(value == null ? 0 : 1);
         if (value == null) {
             return;
         }
@@ -69,7 +69,7 @@ final class RecordShape implements Shape {
     }
 
     @Override
-    public @Nullable Object read(Reader in) {
+    public @Nullable Object read(ValueReader in) {
         if (!ScalarShapes.Boxed.isThere(in)) {
             return null;
         }

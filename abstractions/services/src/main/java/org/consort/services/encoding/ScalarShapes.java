@@ -5,7 +5,6 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -30,12 +29,12 @@ final class ScalarShapes {
 
     /** Writes a value that is not null. */
     private interface Put {
-        void write(Object value, Writer out) throws IOException;
+        void write(Object value, ValueWriter out) throws IOException;
     }
 
-    private record Plain(Put put, Function<Reader, Object> take) implements Shape {
+    private record Plain(Put put, Function<ValueReader, Object> take) implements Shape {
         @Override
-        public void write(@Nullable Object value, Writer out) throws IOException {
+        public void write(@Nullable Object value, ValueWriter out) throws IOException {
             if (value == null) {
                 throw new IllegalArgumentException("null where a value is required");
             }
@@ -43,7 +42,7 @@ final class ScalarShapes {
         }
 
         @Override
-        public Object read(Reader in) {
+        public Object read(ValueReader in) {
             return take.apply(in);
         }
     }
@@ -51,15 +50,15 @@ final class ScalarShapes {
     /** A value that may be null. */
     record Boxed(Shape shape) implements Shape {
         @Override
-        public void write(@Nullable Object value, Writer out) throws IOException {
-            out.out.writeByte(value == null ? 0 : 1);
+        public void write(@Nullable Object value, ValueWriter out) throws IOException {
+            out.fields().putByte(value == null ? 0 : 1);
             if (value != null) {
                 shape.write(value, out);
             }
         }
 
         @Override
-        public @Nullable Object read(Reader in) {
+        public @Nullable Object read(ValueReader in) {
             return isThere(in) ? shape.read(in) : null;
         }
 
@@ -68,21 +67,17 @@ final class ScalarShapes {
             shape.check(seen);
         }
 
-        static boolean isThere(Reader in) {
-            int there = in.in.get();
-            if (there != 0 && there != 1) {
-                throw new IllegalArgumentException(there + " is neither 0 (null) nor 1 (a value)");
-            }
-            return there == 1;
+        static boolean isThere(ValueReader in) {
+            return in.fields.getFlag();
         }
     }
 
     private record Nothing() implements Shape {
         @Override
-        public void write(@Nullable Object value, Writer out) {}
+        public void write(@Nullable Object value, ValueWriter out) {}
 
         @Override
-        public @Nullable Object read(Reader in) {
+        public @Nullable Object read(ValueReader in) {
             return null;
         }
     }
@@ -112,28 +107,37 @@ final class ScalarShapes {
     private static Shape text(Function<Object, String> put, Function<String, Object> take) {
         return new Boxed(new Plain(
                 (value, out) -> out.bytes(Utf8.encode(put.apply(value))),
-                in -> take.apply(new String(in.bytes(), StandardCharsets.UTF_8))));
+                in -> take.apply(in.fields.getText(Integer.MAX_VALUE))));
     }
 
     private static Map<Class<?>, Shape> all() {
         Map<Class<?>, Shape> all = new HashMap<>();
         numbers(all);
         texts(all);
-        all.put(byte[].class, new Boxed(new Plain((v, out) -> out.bytes((byte[]) v), Reader::bytes)));
+        all.put(
+                byte[].class,
+                new Boxed(new Plain((v, out) -> out.bytes((byte[]) v), in -> in.fields.getBytes(Integer.MAX_VALUE))));
         all.put(void.class, new Nothing());
         all.put(Void.class, new Nothing());
         return Map.copyOf(all);
     }
 
     private static void numbers(Map<Class<?>, Shape> all) {
-        all.put(boolean.class, new Plain((v, o) -> o.out.writeBoolean((Boolean) v), Boxed::isThere));
-        all.put(byte.class, new Plain((v, o) -> o.out.writeByte((Byte) v), r -> r.in.get()));
-        all.put(short.class, new Plain((v, o) -> o.out.writeShort((Short) v), r -> r.in.getShort()));
-        all.put(char.class, new Plain((v, o) -> o.out.writeChar((Character) v), r -> r.in.getChar()));
-        all.put(int.class, new Plain((v, o) -> o.out.writeInt((Integer) v), r -> r.in.getInt()));
-        all.put(long.class, new Plain((v, o) -> o.out.writeLong((Long) v), r -> r.in.getLong()));
-        all.put(float.class, new Plain((v, o) -> o.out.writeFloat((Float) v), r -> r.in.getFloat()));
-        all.put(double.class, new Plain((v, o) -> o.out.writeDouble((Double) v), r -> r.in.getDouble()));
+        all.put(boolean.class, new Plain((v, o) -> o.fields().putFlag((Boolean) v), Boxed::isThere));
+        all.put(byte.class, new Plain((v, o) -> o.fields().putByte((Byte) v), r -> (byte) r.fields.getByte()));
+        all.put(short.class, new Plain((v, o) -> o.fields().putShort((Short) v), r -> (short) r.fields.getShort()));
+        all.put(char.class, new Plain((v, o) -> o.fields().putShort((Character) v), r -> (char) r.fields.getShort()));
+        all.put(int.class, new Plain((v, o) -> o.fields().putInt((Integer) v), r -> r.fields.getInt()));
+        all.put(long.class, new Plain((v, o) -> o.fields().putLong((Long) v), r -> r.fields.getLong()));
+        all.put(
+                float.class,
+                new Plain(
+                        (v, o) -> o.fields().putInt(Float.floatToIntBits((Float) v)),
+                        r -> Float.intBitsToFloat(r.fields.getInt())));
+        all.put(
+                double.class,
+                new Plain(
+                        (v, o) -> o.fields().putDouble((Double) v), r -> Double.longBitsToDouble(r.fields.getLong())));
         List.copyOf(all.entrySet())
                 .forEach(each ->
                         all.put(MethodType.methodType(each.getKey()).wrap().returnType(), new Boxed(each.getValue())));

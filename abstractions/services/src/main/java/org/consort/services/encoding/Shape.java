@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** How values of one type are encoded as bytes. Thread-safe. */
 interface Shape {
 
-    void write(@Nullable Object value, Writer out) throws IOException;
+    void write(@Nullable Object value, ValueWriter out) throws IOException;
 
     @Nullable
-    Object read(Reader in);
+    Object read(ValueReader in);
 
     /**
      * Checks all types that this one contains.

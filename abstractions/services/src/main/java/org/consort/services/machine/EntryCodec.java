@@ -1,15 +1,15 @@
 package org.consort.services.machine;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.consort.Outcome;
+import org.consort.models.Responses;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.model.StateMachine;
 
 /** Encodes log entries, and the responses to the member that submitted them. The first byte is the kind. */
 final class EntryCodec {
@@ -21,14 +21,11 @@ final class EntryCodec {
     static final int SAID = 5;
     static final int REMOVE = 6;
 
-    static final ByteBuffer ACCEPTED = ByteBuffer.allocate(1).asReadOnlyBuffer();
-    static final ByteBuffer WAIT = ByteBuffer.wrap(new byte[] {2}).asReadOnlyBuffer();
-    private static final int REFUSED = 1;
+    /** Enough for the small fields of most entries. */
+    private static final int HEADER_BYTES = 128;
 
-    /** Writes the content of an entry. */
-    private interface Text {
-        void writeTo(DataOutputStream out) throws IOException;
-    }
+    static final ByteBuffer ACCEPTED = StateMachine.NOTHING;
+    static final ByteBuffer WAIT = Responses.waiting();
 
     /** The reason why the state machine refused an entry. */
     record Refusal(Outcome.Reason reason, String detail) {}
@@ -36,61 +33,53 @@ final class EntryCodec {
     private EntryCodec() {}
 
     static ByteBuffer call(long token, String service, String encoding, byte[] request) {
-        return entry(CALL, out -> {
-            out.writeLong(token);
-            out.writeUTF(service);
-            out.writeUTF(encoding);
-            out.write(request);
-        });
+        return entry(CALL, request.length)
+                .putLong(token)
+                .putText(service)
+                .putText(encoding)
+                .putRaw(request)
+                .buffer();
     }
 
     static ByteBuffer replicate(ReplicaRequest request) {
-        return entry(REPLICATE, request::writeTo);
+        ByteWriter out = entry(REPLICATE, request.initial().length);
+        request.writeTo(out);
+        return out.buffer();
     }
 
     static ByteBuffer retire(String service, boolean keeps) {
-        return entry(RETIRE, out -> {
-            out.writeUTF(service);
-            out.writeByte(keeps ? 1 : 0);
-        });
+        return entry(RETIRE, 0).putText(service).putFlag(keeps).buffer();
     }
 
     static ByteBuffer remove(String service) {
-        return entry(REMOVE, out -> out.writeUTF(service));
+        return entry(REMOVE, 0).putText(service).buffer();
     }
 
     static ByteBuffer said(String service, long generation, ByteBuffer message) {
-        byte[] copy = new byte[message.remaining()];
-        message.duplicate().get(copy);
-        return entry(SAID, out -> {
-            out.writeUTF(service);
-            out.writeLong(generation);
-            out.write(copy);
-        });
+        return entry(SAID, message.remaining())
+                .putText(service)
+                .putLong(generation)
+                .putRaw(message)
+                .buffer();
     }
 
     static ByteBuffer state(ObjectStateChunk chunk) {
-        return entry(STATE, chunk::writeTo);
+        ByteWriter out = entry(STATE, chunk.bytes().length);
+        chunk.writeTo(out);
+        return out.buffer();
     }
 
     static ByteBuffer refused(Outcome.Reason reason, String detail) {
-        return entry(REFUSED, out -> {
-            out.writeByte(reason.ordinal());
-            out.writeUTF(detail.length() > 2000 ? detail.substring(0, 2000) : detail);
-        });
+        return Responses.refused(reason, detail);
     }
 
     static Optional<Refusal> refusal(ByteBuffer answer) {
-        RequestReader in = new RequestReader(answer);
-        if (!answer.hasRemaining() || in.u8() != REFUSED) {
+        ByteReader in = ByteReader.of(answer);
+        if (!answer.hasRemaining() || in.getByte() != Responses.REFUSED) {
             return Optional.empty();
         }
-        Outcome.Reason reason = Outcome.Reason.values()[in.u8()];
-        in.u8();
-        in.u8();
-        return Optional.of(new Refusal(
-                reason,
-                java.nio.charset.StandardCharsets.UTF_8.decode(in.rest()).toString()));
+        Outcome.Reason reason = Outcome.Reason.values()[in.getByte()];
+        return Optional.of(new Refusal(reason, in.getText()));
     }
 
     /** Why a request was not executed, or may not have been; empty if it was. */
@@ -105,17 +94,10 @@ final class EntryCodec {
     }
 
     static boolean isWait(ByteBuffer answer) {
-        return answer.remaining() == 1 && answer.get(answer.position()) == WAIT.get(0);
+        return Responses.isWaiting(answer);
     }
 
-    private static ByteBuffer entry(int kind, Text text) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(kind);
-            text.writeTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return ByteBuffer.wrap(bytes.toByteArray());
+    private static ByteWriter entry(int kind, int payloadBytes) {
+        return new ByteWriter(HEADER_BYTES + payloadBytes).putByte(kind);
     }
 }

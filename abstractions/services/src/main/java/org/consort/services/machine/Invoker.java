@@ -1,8 +1,5 @@
 package org.consort.services.machine;
 
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Type;
@@ -17,6 +14,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.Invocation;
@@ -61,8 +61,8 @@ final class Invoker {
     static byte[] request(Invocation invocation, ValueEncoding encoding, List<String> callers) throws IOException {
         BoundedOutput bytes = new BoundedOutput(ServiceCall.MAX_REQUEST_BYTES);
         String signature = invocation.method().signature();
-        new DataOutputStream(bytes)
-                .writeUTF(callers.isEmpty() ? signature : signature + SEPARATOR + String.join(SEPARATOR, callers));
+        String chain = callers.isEmpty() ? signature : signature + SEPARATOR + String.join(SEPARATOR, callers);
+        new ByteWriter(Integer.BYTES + chain.length()).putText(chain).drainTo(bytes);
         List<Type> types = invocation.method().parameterTypes();
         for (int i = 0; i < types.size(); i++) {
             encoding.write(invocation.arguments().get(i), types.get(i), bytes);
@@ -72,32 +72,26 @@ final class Invoker {
 
     /** Executes a request. Every error becomes a result. */
     ByteBuffer invoke(ByteBuffer request) {
-        byte[] bytes = ServiceOperation.copy(request);
+        ByteReader in = ByteReader.of(request);
         @Nullable ServiceMethod method;
         @Nullable Object[] arguments;
         List<String> chain = new ArrayList<>();
         try {
-            Collections.addAll(
-                    chain,
-                    new DataInputStream(new ByteArrayInputStream(bytes))
-                            .readUTF()
-                            .split(SEPARATOR, -1));
+            Collections.addAll(chain, in.getText().split(SEPARATOR, -1));
             String signature = chain.remove(0);
             method = methods.get(signature);
             if (method == null) {
                 return ResultCodec.refused("the service has no method " + signature);
             }
-            arguments = arguments(method, bytes);
-        } catch (IOException | IllegalArgumentException e) {
+            arguments = arguments(method, ByteBuffer.wrap(in.getRaw(in.remaining())));
+        } catch (MalformedException | IllegalArgumentException e) {
             return ResultCodec.refused("the service can't decode the request: " + e.getMessage());
         }
         chain.add(service);
         return call(method, arguments, new RunningCall(method, chain));
     }
 
-    private @Nullable Object[] arguments(ServiceMethod method, byte[] bytes) {
-        int at = 2 + ((bytes[0] & 0xff) << 8 | bytes[1] & 0xff);
-        ByteBuffer in = ByteBuffer.wrap(bytes, at, bytes.length - at);
+    private @Nullable Object[] arguments(ServiceMethod method, ByteBuffer in) {
         List<Type> types = method.parameterTypes();
         @Nullable Object[] arguments = new Object[types.size()];
         for (int i = 0; i < arguments.length; i++) {

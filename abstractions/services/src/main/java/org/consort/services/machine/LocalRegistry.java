@@ -10,25 +10,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.Registration;
+import org.consort.models.ModelRegistry;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.services.encoding.PlainEncoding;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceInterface;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What this node keeps when its member rejoins under a new incarnation: the current state machine, registered objects, pending calls, algorithms,
  * encodings and listeners. Thread-safe.
  */
-final class LocalRegistry {
+final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCounters> {
 
-    private final AtomicReference<@Nullable ServicesStateMachine> serving = new AtomicReference<>();
     private final Map<String, RegisteredObject> registered = new ConcurrentHashMap<>();
     private final Map<Long, PendingCall> callers = new ConcurrentHashMap<>();
     private final Map<String, ReplicationAlgorithm> installed = new ConcurrentHashMap<>();
@@ -38,7 +36,6 @@ final class LocalRegistry {
     private final List<Consumer<Map<String, ServiceInfo>>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
-    private final ServiceCounters counters = new ServiceCounters();
 
     /**
      * Creates an empty registry.
@@ -46,20 +43,8 @@ final class LocalRegistry {
      * @param algorithms the algorithms that are installed at this node, by name; the map may change
      */
     LocalRegistry(Map<String, ReplicationAlgorithm> algorithms) {
+        super(new ServiceCounters());
         this.algorithms = algorithms;
-    }
-
-    void serve(ServicesStateMachine machine) {
-        serving.set(machine);
-    }
-
-    /** The machine that follows the log, or the last one that did; empty before the first. */
-    Optional<ServicesStateMachine> serving() {
-        return Optional.ofNullable(serving.get());
-    }
-
-    ServiceCounters counters() {
-        return counters;
     }
 
     ValueEncoding plain() {

@@ -1,7 +1,7 @@
 package org.consort.services.machine;
 
-import java.io.DataOutputStream;
-import java.io.IOException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * A chunk of a service's state, for a member that fetches it.
@@ -13,16 +13,20 @@ import java.io.IOException;
  */
 record ObjectStateChunk(String service, long fetch, int number, boolean last, byte[] bytes) {
 
-    void writeTo(DataOutputStream out) throws IOException {
-        out.writeUTF(service);
-        out.writeLong(fetch);
-        out.writeInt(number);
-        out.writeByte(last ? 1 : 0);
-        out.write(bytes);
+    void writeTo(ByteWriter out) {
+        out.putText(service);
+        out.putLong(fetch);
+        out.putInt(number);
+        out.putFlag(last);
+        out.putRaw(bytes);
     }
 
-    static ObjectStateChunk read(RequestReader in) {
+    static ObjectStateChunk read(ByteReader in) {
         return new ObjectStateChunk(
-                in.text(), in.i64(), in.i32(0, Integer.MAX_VALUE), in.u8() == 1, in.copy(Limits.CHUNK_BYTES));
+                in.getText(Limits.NAME_BYTES),
+                in.getLong(),
+                in.getInt(0, Integer.MAX_VALUE),
+                in.getFlag(),
+                in.getRest(Limits.CHUNK_BYTES));
     }
 }

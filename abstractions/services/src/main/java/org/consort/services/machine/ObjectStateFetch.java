@@ -2,10 +2,11 @@ package org.consort.services.machine;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.consort.models.ByteStreamReader;
+import org.consort.spi.MalformedException;
 
 /** The chunks that a member has received of a state, and the operations that the log has added since it asked for the state. */
 final class ObjectStateFetch {
@@ -47,13 +48,13 @@ final class ObjectStateFetch {
             return false;
         }
         try {
-            DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
-            byte[] checkpoint = SavedServices.bytes(in, Limits.STATE_BYTES);
+            ByteStreamReader in = new ByteStreamReader(new ByteArrayInputStream(bytes.toByteArray()));
+            byte[] checkpoint = in.getBytes(Limits.STATE_BYTES);
             List<ServiceOperation> operations = SavedServices.operations(in);
             operations.addAll(since);
             state.begin(checkpoint, operations);
             return state.isCurrent();
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | MalformedException | IllegalArgumentException e) {
             return false;
         }
     }

@@ -1,14 +1,12 @@
 package org.consort.services.machine;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.models.ByteStreamWriter;
+import org.consort.spi.ByteWriter;
 
 /** Sends a {@link ServiceState} as it was at one position of the log, in chunks. The bytes never change, so the service runs on meanwhile. */
 final class ObjectStateOffer {
@@ -24,24 +22,24 @@ final class ObjectStateOffer {
         this.service = service;
         this.fetch = fetch;
         this.to = to;
-        parts.add(ByteBuffer.allocate(Integer.BYTES)
-                .putInt(state.checkpoint().length)
-                .flip());
-        parts.add(ByteBuffer.wrap(state.checkpoint()));
-        parts.add(ByteBuffer.allocate(Integer.BYTES)
-                .putInt(state.operations().size())
-                .flip());
-        state.operations().forEach(operation -> parts.add(ByteBuffer.wrap(bytes(operation))));
+        add(ByteBuffer.wrap(state.checkpoint()));
+        parts.add(number(state.operations().size()));
+        for (ServiceOperation operation : state.operations()) {
+            add(operation.header());
+            add(ByteBuffer.wrap(operation.bytes()));
+        }
     }
 
-    private static byte[] bytes(ServiceOperation operation) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(operation.size());
-        try {
-            operation.writeTo(new DataOutputStream(bytes));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /** Adds bytes with their length, as {@link ByteStreamWriter#putBytes} writes them, but without a copy. */
+    private void add(ByteBuffer bytes) {
+        parts.add(number(bytes.remaining()));
+        if (bytes.hasRemaining()) {
+            parts.add(bytes);
         }
-        return bytes.toByteArray();
+    }
+
+    private static ByteBuffer number(int value) {
+        return new ByteWriter(Integer.BYTES).putInt(value).buffer();
     }
 
     String service() {

@@ -1,12 +1,11 @@
 package org.consort.services.machine;
 
-import java.io.DataInput;
-import java.io.DataInputStream;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.service.ServiceInfo.Role;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /**
  * The part that a member has in a service. It belongs to the replicated state.
@@ -39,42 +38,32 @@ record Replica(
         return role == wanted;
     }
 
-    void writeTo(DataOutput out) throws IOException {
-        write(out, member);
-        out.writeByte(role.ordinal());
-        out.writeLong(since);
-        out.writeBoolean(donor.isPresent());
+    void writeTo(ByteWriter out) {
+        out.putId(member);
+        out.putByte(role.ordinal());
+        out.putLong(since);
+        out.putFlag(donor.isPresent());
         if (donor.isPresent()) {
-            write(out, donor.get());
+            out.putId(donor.get());
         }
-        out.writeInt(chunks);
-        out.writeInt(properties.bytes().length);
-        out.write(properties.bytes());
+        out.putInt(chunks);
+        out.putBytes(properties.bytes());
     }
 
-    static Replica read(DataInputStream in) throws IOException {
-        MemberId member = member(in);
-        int role = in.readUnsignedByte();
+    static Replica read(ByteReader in) {
+        MemberId member = in.getId();
+        int role = in.getByte();
         if (role >= Role.values().length) {
-            throw new IOException("role " + role);
+            throw new MalformedException("role " + role);
         }
-        long since = in.readLong();
-        Optional<MemberId> donor = in.readBoolean() ? Optional.of(member(in)) : Optional.empty();
+        long since = in.getLong();
+        Optional<MemberId> donor = in.getFlag() ? Optional.of(in.getId()) : Optional.empty();
         return new Replica(
                 member,
                 Role.values()[role],
                 since,
                 donor,
-                in.readInt(),
-                ServiceProperties.read(SavedServices.bytes(in, ServiceProperties.MOST_BYTES)));
-    }
-
-    private static void write(DataOutput out, MemberId id) throws IOException {
-        out.writeUTF(id.name());
-        out.writeLong(id.incarnation());
-    }
-
-    private static MemberId member(DataInput in) throws IOException {
-        return new MemberId(in.readUTF(), in.readLong());
+                in.getInt(),
+                ServiceProperties.read(in.getBytes(ServiceProperties.MOST_BYTES)));
     }
 }

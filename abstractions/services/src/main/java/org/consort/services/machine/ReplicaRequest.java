@@ -1,7 +1,7 @@
 package org.consort.services.machine;
 
-import java.io.DataOutputStream;
-import java.io.IOException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * A member's request to replicate a service.
@@ -26,20 +26,19 @@ record ReplicaRequest(
     private static final int HOLDS = 2;
     private static final int FOUNDS = 4;
 
-    void writeTo(DataOutputStream out) throws IOException {
+    void writeTo(ByteWriter out) {
         descriptor.writeTo(out);
-        out.writeByte((object ? OBJECT : 0) | (holds ? HOLDS : 0) | (founds ? FOUNDS : 0));
-        out.writeLong(generation);
-        out.writeInt(properties.bytes().length);
-        out.write(properties.bytes());
-        out.write(initial);
+        out.putByte((object ? OBJECT : 0) | (holds ? HOLDS : 0) | (founds ? FOUNDS : 0));
+        out.putLong(generation);
+        out.putBytes(properties.bytes());
+        out.putRaw(initial);
     }
 
-    static ReplicaRequest read(RequestReader in) {
+    static ReplicaRequest read(ByteReader in) {
         ServiceDescriptor descriptor = ServiceDescriptor.read(in);
-        int flags = in.u8();
-        long generation = in.i64();
-        ServiceProperties properties = ServiceProperties.read(in.bytes(in.i32(0, ServiceProperties.MOST_BYTES)));
+        int flags = in.getByte();
+        long generation = in.getLong();
+        ServiceProperties properties = ServiceProperties.read(in.getBytes(ServiceProperties.MOST_BYTES));
         return new ReplicaRequest(
                 descriptor,
                 (flags & OBJECT) != 0,
@@ -47,6 +46,6 @@ record ReplicaRequest(
                 (flags & FOUNDS) != 0,
                 generation,
                 properties,
-                in.copy(Limits.STATE_BYTES));
+                in.getRest(Limits.STATE_BYTES));
     }
 }

@@ -1,6 +1,5 @@
 package org.consort.services.machine;
 
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +8,8 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ReplicationContext;
@@ -203,13 +204,13 @@ final class ReplicatedService implements ReplicationContext {
         }
     }
 
-    void said(MemberId by, ByteBuffer message, long index) {
+    void said(MemberId by, ByteReader message, long index) {
         if (!told.contains(by)) {
             return;
         }
         try {
             replication.received(by, message, index);
-        } catch (IllegalArgumentException | BufferUnderflowException e) {
+        } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
         settle(index);

@@ -1,7 +1,5 @@
 package org.consort.services.machine;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.nio.ByteBuffer;
@@ -11,6 +9,8 @@ import org.consort.Outcome;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceInvocationException;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceMethod;
@@ -25,16 +25,14 @@ final class ResultCodec {
     private static final int NAMES = 16;
     private static final int MESSAGE_CHARS = 4096;
 
-    /** Writes the content of a result. */
-    private interface Text {
-        void writeTo(DataOutputStream out) throws IOException;
-    }
-
     private ResultCodec() {}
 
     static ByteBuffer value(ServiceMethod method, @Nullable Object value, ValueEncoding encoding) {
         try {
-            return bytes(VALUE, out -> encoding.write(value, method.resultType(), out));
+            BoundedOutput out = new BoundedOutput(ServiceCall.MAX_RESULT_BYTES);
+            out.write(VALUE);
+            encoding.write(value, method.resultType(), out);
+            return ByteBuffer.wrap(out.toByteArray());
         } catch (IOException | RuntimeException e) {
             return thrown(new IllegalStateException(
                     "the result of " + method.signature() + " can't be sent: " + e.getMessage()));
@@ -50,33 +48,19 @@ final class ResultCodec {
             names.add(type.getName());
         }
         String message = String.valueOf(failure.getMessage());
-        return sure(THROWN, out -> {
-            out.writeInt(names.size());
-            for (String name : names) {
-                out.writeUTF(name);
-            }
-            out.writeUTF(message.length() > MESSAGE_CHARS ? message.substring(0, MESSAGE_CHARS) : message);
-        });
+        return new ByteWriter()
+                .putByte(THROWN)
+                .putList(names, ByteWriter::putText)
+                .putText(cut(message))
+                .buffer();
     }
 
     static ByteBuffer refused(String why) {
-        return sure(REFUSED, out -> out.writeUTF(why.length() > MESSAGE_CHARS ? why.substring(0, MESSAGE_CHARS) : why));
+        return new ByteWriter().putByte(REFUSED).putText(cut(why)).buffer();
     }
 
-    private static ByteBuffer sure(int kind, Text text) {
-        try {
-            return bytes(kind, text);
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static ByteBuffer bytes(int kind, Text text) throws IOException {
-        BoundedOutput bytes = new BoundedOutput(ServiceCall.MAX_RESULT_BYTES);
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeByte(kind);
-        text.writeTo(out);
-        return ByteBuffer.wrap(bytes.toByteArray());
+    private static String cut(String text) {
+        return text.length() > MESSAGE_CHARS ? text.substring(0, MESSAGE_CHARS) : text;
     }
 
     /**
@@ -85,20 +69,13 @@ final class ResultCodec {
      * @throws Throwable the exception that the service threw, if the method declares it, or else {@link ServiceInvocationException}
      */
     static @Nullable Object read(ByteBuffer result, ServiceMethod method, ValueEncoding encoding) throws Throwable {
-        byte[] bytes = ServiceOperation.copy(result);
-        DataInputStream in = new DataInputStream(new java.io.ByteArrayInputStream(bytes));
-        switch (in.readUnsignedByte()) {
+        ByteReader in = ByteReader.of(result);
+        switch (in.getByte()) {
             case VALUE -> {
-                return encoding.read(ByteBuffer.wrap(bytes, 1, bytes.length - 1), method.resultType());
+                return encoding.read(ByteBuffer.wrap(in.getRaw(in.remaining())), method.resultType());
             }
-            case REFUSED -> throw new NotExecutedException(Outcome.Reason.REFUSED, in.readUTF());
-            case THROWN -> {
-                List<String> names = new ArrayList<>();
-                for (int left = in.readInt(); left > 0 && names.size() < NAMES; left--) {
-                    names.add(in.readUTF());
-                }
-                throw declared(method, names, in.readUTF());
-            }
+            case REFUSED -> throw new NotExecutedException(Outcome.Reason.REFUSED, in.getText());
+            case THROWN -> throw declared(method, in.getList(NAMES, ByteReader::getText), in.getText());
             default -> throw new OutcomeUnknownException("it was executed, but its result can't be decoded here");
         }
     }

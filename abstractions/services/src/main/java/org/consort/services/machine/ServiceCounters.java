@@ -1,13 +1,12 @@
 package org.consort.services.machine;
 
 import java.util.concurrent.atomic.LongAdder;
+import org.consort.models.ModelCounters;
 
-/** Counters for the statistics. Any thread may increment them. */
-final class ServiceCounters {
+/** The counters that this model adds. Any thread. */
+final class ServiceCounters extends ModelCounters {
     final LongAdder calls = new LongAdder();
-    final LongAdder refused = new LongAdder();
     final LongAdder unknown = new LongAdder();
-    final LongAdder malformed = new LongAdder();
     final LongAdder failures = new LongAdder();
     final LongAdder mismatches = new LongAdder();
     final LongAdder fetched = new LongAdder();

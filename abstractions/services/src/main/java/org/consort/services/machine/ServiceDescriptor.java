@@ -1,10 +1,11 @@
 package org.consort.services.machine;
 
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.consort.service.ServiceInfo;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 
 /** The properties of a service that must be the same at all its replicas. */
 record ServiceDescriptor(
@@ -36,26 +37,28 @@ record ServiceDescriptor(
         return new ServiceInfo(name, algorithm, interfaces, generation, replicas, 0, 0, "");
     }
 
-    void writeTo(DataOutputStream out) throws IOException {
-        out.writeUTF(name);
-        out.writeUTF(algorithm);
-        out.writeUTF(encoding);
-        out.writeByte((stateful ? 1 : 0) | (compares ? 2 : 0));
-        out.writeInt(interfaces.size());
-        for (String each : interfaces) {
-            out.writeUTF(each);
-        }
+    void writeTo(ByteWriter out) {
+        out.putText(name);
+        out.putText(algorithm);
+        out.putText(encoding);
+        out.putByte((stateful ? 1 : 0) | (compares ? 2 : 0));
+        out.putList(interfaces, ByteWriter::putText);
     }
 
-    static ServiceDescriptor read(RequestReader in) {
-        String name = in.text();
+    static ServiceDescriptor read(ByteReader in) {
+        String name = in.getText(Limits.NAME_BYTES);
         if (name.isEmpty()) {
             throw new MalformedException("a service without a name");
         }
-        String algorithm = in.text();
-        String encoding = in.text();
-        int flags = in.u8();
+        String algorithm = in.getText(Limits.NAME_BYTES);
+        String encoding = in.getText(Limits.NAME_BYTES);
+        int flags = in.getByte();
         return new ServiceDescriptor(
-                name, algorithm, encoding, (flags & 1) != 0, (flags & 2) != 0, in.texts(Limits.INTERFACES));
+                name,
+                algorithm,
+                encoding,
+                (flags & 1) != 0,
+                (flags & 2) != 0,
+                in.getList(Limits.INTERFACES, each -> each.getText(Limits.NAME_BYTES)));
     }
 }

@@ -1,10 +1,12 @@
 package org.consort.services.machine;
 
-import java.io.DataInputStream;
-import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.consort.MemberId;
+import org.consort.models.ByteStreamReader;
+import org.consort.models.ByteStreamWriter;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.StateChange;
 
@@ -37,20 +39,27 @@ record ServiceOperation(long index, boolean call, boolean whole, MemberId origin
         return bytes.length + OVERHEAD_BYTES;
     }
 
-    void writeTo(DataOutput out) throws IOException {
-        out.writeLong(index);
-        out.writeByte((call ? 1 : 0) | (whole ? 2 : 0));
-        out.writeUTF(origin.name());
-        out.writeLong(origin.incarnation());
-        out.writeInt(bytes.length);
-        out.write(bytes);
+    void writeTo(ByteStreamWriter out) throws IOException {
+        out.putSection(header());
+        out.putBytes(bytes);
     }
 
-    static ServiceOperation read(DataInputStream in) throws IOException {
-        long index = in.readLong();
-        int flags = in.readUnsignedByte();
-        MemberId origin = new MemberId(in.readUTF(), in.readLong());
-        byte[] bytes = SavedServices.bytes(in, Math.max(StateChange.MAX_BYTES, ServiceCall.MAX_REQUEST_BYTES));
+    /** All fields but the bytes. */
+    ByteBuffer header() {
+        return new ByteWriter(OVERHEAD_BYTES)
+                .putLong(index)
+                .putByte((call ? 1 : 0) | (whole ? 2 : 0))
+                .putId(origin)
+                .buffer();
+    }
+
+    static ServiceOperation read(ByteStreamReader in) throws IOException {
+        ByteReader header = in.getSection(Limits.NAME_BYTES);
+        long index = header.getLong();
+        int flags = header.getByte();
+        MemberId origin = header.getId();
+        header.atEnd();
+        byte[] bytes = in.getBytes(Math.max(StateChange.MAX_BYTES, ServiceCall.MAX_REQUEST_BYTES));
         return new ServiceOperation(index, (flags & 1) != 0, (flags & 2) != 0, origin, bytes);
     }
 

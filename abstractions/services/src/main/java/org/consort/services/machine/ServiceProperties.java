@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consort.services.encoding.PlainEncoding;
+import org.consort.spi.MalformedException;
 
 /**
  * The properties of an object. Their values have the types that OSGi allows for service properties: texts, numbers, booleans and characters; arrays and

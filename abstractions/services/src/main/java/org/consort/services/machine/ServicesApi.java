@@ -18,6 +18,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.models.Names;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceInfo;
@@ -113,7 +114,7 @@ final class ServicesApi implements Services, ServiceInvoker {
     }
 
     private static String checkName(String name) {
-        if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
+        if (!Names.isName(name)) {
             throw new IllegalArgumentException(
                     "'" + name + "' is no name of a service: use 1 to 64 characters of [A-Za-z0-9._-]");
         }

@@ -14,20 +14,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.View;
+import org.consort.models.ModelStateMachine;
 import org.consort.service.NotExecutedException;
 import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceException;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ServiceCall;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Some things may never happen: a submission may not be ordered, and a donor may not send its state. While anything is pending, the machine checks
  * twice a second and tries again.
  */
-final class ServicesStateMachine implements StateMachine {
+final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long SAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -52,10 +53,7 @@ final class ServicesStateMachine implements StateMachine {
     /** A message of a service's algorithm that was not ordered. */
     private record Unsaid(ReplicatedService service, long generation, ByteBuffer message) {}
 
-    private final StateMachineContext context;
     private final LocalRegistry registry;
-    private final MemberId self;
-    private final AtomicReference<Optional<SavedServices>> restored = new AtomicReference<>(Optional.empty());
     private final Map<String, ReplicatedService> services = new ConcurrentSkipListMap<>();
     private final Map<String, ReplicaRegistration> registrations = new TreeMap<>();
     private final Map<Long, PendingCall> awaiting = new TreeMap<>();
@@ -67,27 +65,16 @@ final class ServicesStateMachine implements StateMachine {
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private final AtomicBoolean showing = new AtomicBoolean();
     private volatile boolean joined;
-    private boolean serves;
     private boolean armed;
 
     ServicesStateMachine(StateMachineContext context, LocalRegistry registry) {
-        this.context = context;
+        super(context, registry.counters());
         this.registry = registry;
-        this.self = context.group().self();
         this.offers = new ObjectStateOffers(context, this::arm);
-    }
-
-    /** Any thread. */
-    StateMachineContext context() {
-        return context;
     }
 
     ServiceCounters counters() {
         return registry.counters();
-    }
-
-    MemberId self() {
-        return self;
     }
 
     /** The members of the group. */
@@ -96,7 +83,7 @@ final class ServicesStateMachine implements StateMachine {
     }
 
     boolean isMember() {
-        return serves && present.contains(self);
+        return serves() && present.contains(self());
     }
 
     /**
@@ -104,7 +91,7 @@ final class ServicesStateMachine implements StateMachine {
      * previous incarnation.
      */
     boolean isHere(MemberId member) {
-        return member.equals(self) || !isMember() && member.name().equals(self.name());
+        return member.equals(self()) || !isMember() && member.name().equals(self().name());
     }
 
     /** Index of the last log event. */
@@ -138,39 +125,36 @@ final class ServicesStateMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer apply(Entry entry) {
-        enter();
+    protected ByteBuffer execute(Entry entry, ByteReader in) {
         index = entry.index();
-        try {
-            RequestReader in = new RequestReader(entry.payload());
-            return switch (in.u8()) {
-                case EntryCodec.CALL -> call(entry, in);
-                case EntryCodec.REPLICATE -> replicate(entry, ReplicaRequest.read(in));
-                case EntryCodec.RETIRE -> {
-                    Optional<ReplicatedService> service = service(in.text());
-                    boolean keeps = in.u8() == 1;
-                    service.ifPresent(s -> s.retire(entry.sender(), keeps, index));
-                    yield EntryCodec.ACCEPTED;
-                }
-                case EntryCodec.REMOVE -> remove(in.text());
-                case EntryCodec.STATE -> {
-                    ObjectStateChunk chunk = ObjectStateChunk.read(in);
-                    service(chunk.service()).ifPresent(service -> service.chunk(entry.sender(), chunk, index));
-                    yield NOTHING;
-                }
-                case EntryCodec.SAID -> {
-                    Optional<ReplicatedService> service = service(in.text());
-                    long generation = in.i64();
-                    service.filter(s -> s.generation() == generation)
-                            .ifPresent(s -> s.said(entry.sender(), in.rest(), index));
-                    yield NOTHING;
-                }
-                default -> throw new MalformedException("an entry of an unknown kind");
-            };
-        } catch (MalformedException e) {
-            registry.counters().malformed.increment();
-            return EntryCodec.refused(Outcome.Reason.REFUSED, "the entry is invalid: " + e.getMessage());
-        }
+        return switch (in.getByte()) {
+            case EntryCodec.CALL -> call(entry, in);
+            case EntryCodec.REPLICATE -> replicate(entry, ReplicaRequest.read(in));
+            case EntryCodec.RETIRE -> {
+                Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
+                boolean keeps = in.getByte() == 1;
+                service.ifPresent(s -> s.retire(entry.sender(), keeps, index));
+                yield EntryCodec.ACCEPTED;
+            }
+            case EntryCodec.REMOVE -> remove(in.getText(Limits.NAME_BYTES));
+            case EntryCodec.STATE -> {
+                ObjectStateChunk chunk = ObjectStateChunk.read(in);
+                service(chunk.service()).ifPresent(service -> service.chunk(entry.sender(), chunk, index));
+                yield NOTHING;
+            }
+            case EntryCodec.SAID -> {
+                Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
+                long generation = in.getLong();
+                service.filter(s -> s.generation() == generation).ifPresent(s -> s.said(entry.sender(), in, index));
+                yield NOTHING;
+            }
+            default -> throw new MalformedException("an entry of an unknown kind");
+        };
+    }
+
+    @Override
+    protected ByteBuffer malformed(String why) {
+        return EntryCodec.refused(Outcome.Reason.REFUSED, "the entry is invalid: " + why);
     }
 
     private ByteBuffer remove(String name) {
@@ -193,10 +177,10 @@ final class ServicesStateMachine implements StateMachine {
         return EntryCodec.ACCEPTED;
     }
 
-    private ByteBuffer call(Entry entry, RequestReader in) {
-        long token = in.i64();
-        String service = in.text();
-        String encoding = in.text();
+    private ByteBuffer call(Entry entry, ByteReader in) {
+        long token = in.getLong();
+        String service = in.getText(Limits.NAME_BYTES);
+        String encoding = in.getText(Limits.NAME_BYTES);
         ReplicatedService replicatedService = services.get(service);
         if (replicatedService == null) {
             return refused(
@@ -207,7 +191,7 @@ final class ServicesStateMachine implements StateMachine {
                             "no member of the group has ever had a service '" + service + "'"));
         }
         ServiceCall call =
-                new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.copy(ServiceCall.MAX_REQUEST_BYTES)));
+                new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.getRest(ServiceCall.MAX_REQUEST_BYTES)));
         Optional<EntryCodec.Refusal> refusal = replicatedService.call(call, encoding);
         if (refusal.isPresent()) {
             return refused(entry, token, refusal.get());
@@ -237,12 +221,13 @@ final class ServicesStateMachine implements StateMachine {
         return service(name).stream()
                 .flatMap(service -> service.info().replicas().stream())
                 .anyMatch(replica ->
-                        replica.role() == Role.READY && !replica.member().equals(self));
+                        replica.role() == Role.READY && !replica.member().equals(self()));
     }
 
     private void order(PendingCall caller, String encoding, byte[] request) {
         long token = registry.register(caller);
-        var unused = context.submit(EntryCodec.call(token, caller.service(), encoding, request), Delivery.ATOMIC)
+        var unused = context()
+                .submit(EntryCodec.call(token, caller.service(), encoding, request), Delivery.ATOMIC)
                 // If the call is in the log, the state machine has taken over the pending call.
                 .thenAccept(outcome -> registry.takeCaller(token)
                         .ifPresent(left -> left.result().completeExceptionally(failure(outcome))));
@@ -279,7 +264,7 @@ final class ServicesStateMachine implements StateMachine {
             }
         }
         if (registry.algorithm(request.descriptor().algorithm()).isEmpty()) {
-            context.eject(self, lacks(request.descriptor()));
+            context().eject(self(), lacks(request.descriptor()));
             return NOTHING;
         }
         if (service == null) {
@@ -313,7 +298,7 @@ final class ServicesStateMachine implements StateMachine {
         }
         if (joins && isMember()) {
             // After this event, the member's submissions are accepted.
-            context.execute(() -> {
+            context().execute(() -> {
                 joined = true;
                 shown();
             });
@@ -341,7 +326,7 @@ final class ServicesStateMachine implements StateMachine {
     /** Checks an object for a stalled call once a second, until it has nothing to do. */
     void watch(RegisteredObject object) {
         if (busy.add(object) && busy.size() == 1) {
-            context.callAfter(WATCH_NANOS, WATCH);
+            context().callAfter(WATCH_NANOS, WATCH);
         }
     }
 
@@ -351,7 +336,7 @@ final class ServicesStateMachine implements StateMachine {
             object.invoker().running().ifPresent(call -> call.tick(caller -> timeOut(caller, call)));
         }
         if (!busy.isEmpty()) {
-            context.callAfter(WATCH_NANOS, WATCH);
+            context().callAfter(WATCH_NANOS, WATCH);
         }
     }
 
@@ -366,7 +351,7 @@ final class ServicesStateMachine implements StateMachine {
     void arm() {
         if (!armed && isMember()) {
             armed = true;
-            context.callAfter(AGAIN_NANOS, LOOK);
+            context().callAfter(AGAIN_NANOS, LOOK);
         }
     }
 
@@ -376,7 +361,7 @@ final class ServicesStateMachine implements StateMachine {
 
     /** An object was registered under this name, or its registration was closed. */
     void changed(String name) {
-        if (serves) {
+        if (serves()) {
             registration(name).changed();
         }
     }
@@ -387,15 +372,17 @@ final class ServicesStateMachine implements StateMachine {
     }
 
     private void say(ReplicatedService service, long generation, ByteBuffer message) {
-        boolean live =
-                service.replica(self).filter(replica -> replica.is(Role.READY)).isPresent();
+        boolean live = service.replica(self())
+                .filter(replica -> replica.is(Role.READY))
+                .isPresent();
         if (!live || service.generation() != generation) {
             return;
         }
-        var unused = context.submit(EntryCodec.said(service.descriptor().name(), generation, message), Delivery.ATOMIC)
+        var unused = context()
+                .submit(EntryCodec.said(service.descriptor().name(), generation, message), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.Rejected no) {
-                        context.execute(() -> unsaid(new Unsaid(service, generation, message), no));
+                        context().execute(() -> unsaid(new Unsaid(service, generation, message), no));
                     }
                 });
     }
@@ -406,7 +393,7 @@ final class ServicesStateMachine implements StateMachine {
         } else {
             unsaid.add(one);
             if (unsaid.size() == 1) {
-                context.callAfter(SAY_NANOS, SAY);
+                context().callAfter(SAY_NANOS, SAY);
             }
         }
     }
@@ -448,7 +435,7 @@ final class ServicesStateMachine implements StateMachine {
         if (caller.blocks()) {
             telling.run();
         } else {
-            context.complete(telling);
+            context().complete(telling);
         }
     }
 
@@ -460,7 +447,7 @@ final class ServicesStateMachine implements StateMachine {
     /** The services or their replicas have changed. Listeners get the last of the changes that were made before they were called. */
     void shown() {
         if (joined && !showing.getAndSet(true)) {
-            context.callback(() -> {
+            context().callback(() -> {
                 showing.set(false);
                 registry.shown(this);
             });
@@ -486,14 +473,13 @@ final class ServicesStateMachine implements StateMachine {
     }
 
     @Override
-    public Snapshot snapshot() {
-        enter();
+    protected Snapshot capture() {
         return StateSnapshot.of(services.values());
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
-        restored.set(Optional.of(SavedServices.read(in, descriptor -> {
+    protected SavedServices read(InputStream in) throws IOException {
+        return SavedServices.read(in, descriptor -> {
             @Nullable
             ReplicationAlgorithm algorithm =
                     registry.algorithm(descriptor.algorithm()).orElse(null);
@@ -501,25 +487,20 @@ final class ServicesStateMachine implements StateMachine {
                 throw new IOException(lacks(descriptor));
             }
             return new ReplicatedService(this, descriptor, algorithm);
-        })));
+        });
     }
 
-    /** Starts to serve, with the state that {@link #restore} read on another thread. Runs before anything else happens on the group's thread. */
-    private void enter() {
-        Optional<SavedServices> saved = restored.getAndSet(Optional.empty());
-        if (saved.isPresent()) {
+    @Override
+    protected void begin(Optional<SavedServices> restored) {
+        restored.ifPresent(saved -> {
             release();
             services.clear();
             registrations.clear();
             offers.clear();
             unsaid.clear();
-            saved.get()
-                    .services()
+            saved.services()
                     .forEach(service -> services.put(service.descriptor().name(), service));
-        }
-        if (!serves) {
-            serves = true;
-            registry.serve(this);
-        }
+        });
+        registry.serve(this);
     }
 }

@@ -1,14 +1,13 @@
 package org.consort.services.machine;
 
-import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.consort.models.ByteStreamWriter;
+import org.consort.models.SnapshotFormat;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
@@ -17,8 +16,7 @@ import org.consort.spi.model.Snapshot;
  */
 record StateSnapshot(List<Part> parts) implements Snapshot {
 
-    static final int MAGIC = 0x43535631;
-    static final int END = 0x454e4421;
+    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535631);
 
     /** One service. */
     record Part(byte[] replicated, boolean current, byte[] checkpoint, List<ServiceOperation> operations) {}
@@ -33,41 +31,37 @@ record StateSnapshot(List<Part> parts) implements Snapshot {
     }
 
     private static byte[] replicated(ReplicatedService service) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            service.descriptor().writeTo(out);
-            out.writeLong(service.generation());
-            out.writeLong(service.calls());
-            out.writeInt(service.replicas().all().size());
-            for (Replica replica : service.replicas().all()) {
-                replica.writeTo(out);
-            }
-            service.replication().save(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        ByteWriter out = new ByteWriter();
+        service.descriptor().writeTo(out);
+        out.putLong(service.generation());
+        out.putLong(service.calls());
+        out.putInt(service.replicas().all().size());
+        for (Replica replica : service.replicas().all()) {
+            replica.writeTo(out);
         }
-        return bytes.toByteArray();
+        service.replication().save(out);
+        return out.toBytes();
     }
 
     @Override
-    public void writeTo(OutputStream to) throws IOException {
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, 1 << 16));
-        out.writeInt(MAGIC);
-        out.writeInt(parts.size());
-        for (Part part : parts) {
-            out.writeInt(part.replicated().length);
-            out.write(part.replicated());
-            out.writeBoolean(part.current());
-            if (part.current()) {
-                out.writeInt(part.checkpoint().length);
-                out.write(part.checkpoint());
-                out.writeInt(part.operations().size());
-                for (ServiceOperation operation : part.operations()) {
-                    operation.writeTo(out);
-                }
+    public void writeTo(OutputStream stream) throws IOException {
+        FORMAT.write(stream, out -> {
+            out.fields().putInt(parts.size());
+            for (Part part : parts) {
+                write(out, part);
+            }
+        });
+    }
+
+    private static void write(ByteStreamWriter out, Part part) throws IOException {
+        out.putBytes(part.replicated());
+        out.fields().putFlag(part.current());
+        if (part.current()) {
+            out.putBytes(part.checkpoint());
+            out.fields().putInt(part.operations().size());
+            for (ServiceOperation operation : part.operations()) {
+                operation.writeTo(out);
             }
         }
-        out.writeInt(END);
-        out.flush();
     }
 }

@@ -1,15 +1,14 @@
 package org.consort.services.replication;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationContext;
 import org.consort.spi.replication.ServiceCall;
@@ -99,20 +98,20 @@ final class ActiveReplication implements Replication {
     }
 
     private void report(long mark, Digest sum) {
-        context.send(ReplicationCodec.message(out -> {
-            out.writeByte(REPORT);
-            out.writeLong(mark);
-            out.writeBoolean(sum.whole());
-            out.writeLong(sum.value());
-        }));
+        context.send(message(REPORT, mark, 1 + Long.BYTES)
+                .putFlag(sum.whole())
+                .putLong(sum.value())
+                .buffer());
     }
 
     private void tell(long call, ByteBuffer result) {
-        context.send(ReplicationCodec.message(out -> {
-            out.writeByte(RESULT);
-            out.writeLong(call);
-            ReplicationCodec.write(out, result);
-        }));
+        context.send(message(RESULT, call, Integer.BYTES + result.remaining())
+                .putBytes(result)
+                .buffer());
+    }
+
+    private static ByteWriter message(int kind, long call, int moreBytes) {
+        return new ByteWriter(1 + Long.BYTES + moreBytes).putByte(kind).putLong(call);
     }
 
     /**
@@ -125,25 +124,22 @@ final class ActiveReplication implements Replication {
             if (result != null) {
                 tell(call, result);
             } else if (context.isIdle()) {
-                context.send(ReplicationCodec.message(out -> {
-                    out.writeByte(LOST);
-                    out.writeLong(call);
-                }));
+                context.send(message(LOST, call, 0).buffer());
             }
         }
     }
 
     @Override
-    public void received(MemberId by, ByteBuffer message, long index) {
-        switch (message.get()) {
+    public void received(MemberId by, ByteReader message, long index) {
+        switch (message.getByte()) {
             case REPORT -> {
                 long at = message.getLong();
-                Digest given = new Digest(message.get() == 1, message.getLong());
+                Digest given = new Digest(message.getFlag(), message.getLong());
                 marks.at(at).ifPresent(mark -> reported(by, mark, given));
             }
             case RESULT -> {
                 long call = message.getLong();
-                ByteBuffer result = ReplicationCodec.slice(message, 2 * ServiceCall.MAX_RESULT_BYTES);
+                ByteBuffer result = message.getBytesView(2 * ServiceCall.MAX_RESULT_BYTES);
                 if (awaited.remove(call) != null) {
                     context.answer(call, result);
                 }
@@ -155,7 +151,7 @@ final class ActiveReplication implements Replication {
                     context.lost(call, "it was executed, but the members that knew the result are gone");
                 }
             }
-            default -> throw new IllegalArgumentException("not a message of active replication");
+            default -> throw new MalformedException("not a message of active replication");
         }
     }
 
@@ -187,27 +183,20 @@ final class ActiveReplication implements Replication {
     }
 
     @Override
-    public void save(DataOutput out) throws IOException {
+    public void save(ByteWriter out) {
         marks.save(out);
         reports.save(out);
-        ReplicationCodec.write(out, replicas);
-        ReplicationCodec.write(out, new ArrayList<>(awaited.values()));
-        for (long call : awaited.keySet()) {
-            out.writeLong(call);
-        }
+        out.putList(replicas, ByteWriter::putId).putInt(awaited.size());
+        awaited.forEach((call, origin) -> out.putLong(call).putId(origin));
     }
 
     @Override
-    public void restore(DataInput in) throws IOException {
+    public void restore(ByteReader in) {
         marks.restore(in);
         reports.restore(in);
-        replicas = ReplicationCodec.members(in);
-        List<MemberId> origins = new ArrayList<>();
-        for (int left = ReplicationCodec.count(in, 2 * WINDOW_CALLS); left > 0; left--) {
-            origins.add(ReplicationCodec.member(in));
-        }
-        for (MemberId origin : origins) {
-            awaited.put(in.readLong(), origin);
+        replicas = in.getList(ReplicaReports.REPLICAS, ByteReader::getId);
+        for (int left = in.getInt(0, 2 * WINDOW_CALLS); left > 0; left--) {
+            awaited.put(in.getLong(), in.getId());
         }
     }
 }

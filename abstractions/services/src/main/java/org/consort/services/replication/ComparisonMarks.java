@@ -1,11 +1,10 @@
 package org.consort.services.replication;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.ServiceCall;
 
 /** Counts calls, and sets the marks at which members compare their results. The marks are the same at every member. */
@@ -55,32 +54,32 @@ final class ComparisonMarks {
         return Optional.ofNullable(kept.get(call));
     }
 
-    void save(DataOutput out) throws IOException {
-        out.writeLong(calls);
-        out.writeLong(bytes);
+    void save(ByteWriter out) {
+        out.putLong(calls);
+        out.putLong(bytes);
         write(out, last);
-        out.writeInt(kept.size());
+        out.putInt(kept.size());
         for (Map.Entry<Long, Mark> each : kept.entrySet()) {
-            out.writeLong(each.getKey());
+            out.putLong(each.getKey());
             write(out, each.getValue());
         }
     }
 
-    void restore(DataInput in) throws IOException {
-        calls = in.readLong();
-        bytes = in.readLong();
+    void restore(ByteReader in) {
+        calls = in.getLong();
+        bytes = in.getLong();
         last = read(in);
-        for (int left = ReplicationCodec.count(in, KEPT); left > 0; left--) {
-            kept.put(in.readLong(), read(in));
+        for (int left = in.getInt(0, KEPT); left > 0; left--) {
+            kept.put(in.getLong(), read(in));
         }
     }
 
-    static void write(DataOutput out, Mark mark) throws IOException {
-        out.writeLong(mark.calls());
-        out.writeLong(mark.bytes());
+    static void write(ByteWriter out, Mark mark) {
+        out.putLong(mark.calls());
+        out.putLong(mark.bytes());
     }
 
-    static Mark read(DataInput in) throws IOException {
-        return new Mark(in.readLong(), in.readLong());
+    static Mark read(ByteReader in) {
+        return new Mark(in.getLong(), in.getLong());
     }
 }

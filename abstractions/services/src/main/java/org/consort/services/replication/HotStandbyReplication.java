@@ -1,15 +1,13 @@
 package org.consort.services.replication;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationContext;
 import org.consort.spi.replication.ServiceCall;
@@ -78,35 +76,29 @@ final class HotStandbyReplication implements Replication {
 
     @Override
     public void attempted(SpeculativeResult attempt) {
-        context.send(ReplicationCodec.message(out -> {
-            out.writeLong(term);
-            out.writeLong(number + 1);
-            out.writeBoolean(attempt.change().whole());
-            ReplicationCodec.write(out, attempt.change().bytes());
-            for (int i = 0; i < attempt.calls().size(); i++) {
-                out.writeLong(attempt.calls().get(i).index());
-                ReplicationCodec.write(out, attempt.results().get(i));
-            }
-        }));
+        ByteWriter out = new ByteWriter().putLong(term).putLong(number + 1);
+        out.putFlag(attempt.change().whole()).putBytes(attempt.change().bytes());
+        for (int i = 0; i < attempt.calls().size(); i++) {
+            out.putLong(attempt.calls().get(i).index())
+                    .putBytes(attempt.results().get(i));
+        }
+        context.send(out.buffer());
     }
 
     @Override
-    public void received(MemberId by, ByteBuffer message, long index) {
+    public void received(MemberId by, ByteReader message, long index) {
         if (primary.filter(by::equals).isEmpty() || message.getLong() != term || message.getLong() != number + 1) {
             return;
         }
-        StateChange change =
-                new StateChange(message.get() == 1, ReplicationCodec.slice(message, StateChange.MAX_BYTES));
+        StateChange change = new StateChange(message.getFlag(), message.getBytesView(StateChange.MAX_BYTES));
         List<Long> calls = new ArrayList<>();
         List<ByteBuffer> results = new ArrayList<>();
-        try {
-            while (message.hasRemaining()) {
-                calls.add(message.getLong());
-                results.add(ReplicationCodec.slice(message, 2 * ServiceCall.MAX_RESULT_BYTES));
-            }
-        } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("an outcome ends too soon", e);
+
+        while (message.hasRemaining()) {
+            calls.add(message.getLong());
+            results.add(message.getBytesView(2 * ServiceCall.MAX_RESULT_BYTES));
         }
+
         number++;
         trying = trying && !isPrimary();
         context.apply(change, index, isPrimary());
@@ -136,27 +128,27 @@ final class HotStandbyReplication implements Replication {
     }
 
     @Override
-    public void save(DataOutput out) throws IOException {
-        out.writeLong(term);
-        out.writeLong(number);
-        ReplicationCodec.write(out, primary.stream().toList());
-        out.writeInt(open.size());
+    public void save(ByteWriter out) {
+        out.putLong(term);
+        out.putLong(number);
+        out.putList(primary.stream().toList(), ByteWriter::putId);
+        out.putInt(open.size());
         for (ServiceCall call : open.values()) {
-            out.writeLong(call.index());
-            ReplicationCodec.write(out, call.origin());
-            ReplicationCodec.write(out, call.request());
+            out.putLong(call.index());
+            out.putId(call.origin());
+            out.putBytes(call.request());
         }
     }
 
     @Override
-    public void restore(DataInput in) throws IOException {
-        term = in.readLong();
-        number = in.readLong();
-        primary = ReplicationCodec.members(in).stream().findFirst();
-        for (int left = ReplicationCodec.count(in, OPEN_CALLS); left > 0; left--) {
-            long index = in.readLong();
-            ServiceCall call = new ServiceCall(
-                    index, ReplicationCodec.member(in), ReplicationCodec.bytes(in, ServiceCall.MAX_REQUEST_BYTES));
+    public void restore(ByteReader in) {
+        term = in.getLong();
+        number = in.getLong();
+        primary = in.getList(1, ByteReader::getId).stream().findFirst();
+        for (int left = in.getInt(0, OPEN_CALLS); left > 0; left--) {
+            long index = in.getLong();
+            ServiceCall call =
+                    new ServiceCall(index, in.getId(), ByteBuffer.wrap(in.getBytes(ServiceCall.MAX_REQUEST_BYTES)));
             open.put(index, call);
             openBytes += call.request().remaining();
         }

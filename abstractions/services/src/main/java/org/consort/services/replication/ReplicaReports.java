@@ -1,17 +1,19 @@
 package org.consort.services.replication;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /** The reports of the replicas: how far they are, and the digests of their results. */
 final class ReplicaReports {
+
+    /** Maximum number of replicas in a saved state. */
+    static final int REPLICAS = 1 << 12;
 
     /** Number of marks for which reports are kept: the last ones. */
     private static final int MARKS = 64;
@@ -87,39 +89,34 @@ final class ReplicaReports {
         replicas.forEach(each -> progress.putIfAbsent(each, calls));
     }
 
-    void save(DataOutput out) throws IOException {
+    void save(ByteWriter out) {
         ComparisonMarks.write(out, released);
         write(out, progress);
-        out.writeInt(polls.size());
+        out.putInt(polls.size());
         for (Map.Entry<Long, Poll> each : polls.entrySet()) {
-            out.writeLong(each.getKey());
+            out.putLong(each.getKey());
             write(out, each.getValue().votes);
         }
     }
 
-    void restore(DataInput in) throws IOException {
+    void restore(ByteReader in) {
         released = ComparisonMarks.read(in);
         read(in, progress);
-        for (int left = ReplicationCodec.count(in, MARKS); left > 0; left--) {
+        for (int left = in.getInt(0, MARKS); left > 0; left--) {
             Poll poll = new Poll();
-            polls.put(in.readLong(), poll);
+            polls.put(in.getLong(), poll);
             read(in, poll.votes);
         }
     }
 
-    private static void write(DataOutput out, Map<MemberId, Long> values) throws IOException {
-        ReplicationCodec.write(out, new ArrayList<>(values.keySet()));
-        for (long value : values.values()) {
-            out.writeLong(value);
-        }
+    private static void write(ByteWriter out, Map<MemberId, Long> values) {
+        out.putInt(values.size());
+        values.forEach((member, value) -> out.putId(member).putLong(value));
     }
 
-    private static void read(DataInput in, Map<MemberId, Long> values) throws IOException {
-        for (MemberId each : ReplicationCodec.members(in)) {
-            values.put(each, 0L);
-        }
-        for (Map.Entry<MemberId, Long> each : values.entrySet()) {
-            each.setValue(in.readLong());
+    private static void read(ByteReader in, Map<MemberId, Long> values) {
+        for (int left = in.getInt(0, REPLICAS); left > 0; left--) {
+            values.put(in.getId(), in.getLong());
         }
     }
 }

@@ -1,16 +1,13 @@
 package org.consort.services.machine;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.MemberId;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ReplicationContext;
@@ -75,39 +72,27 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
         @Override
         public void attempted(SpeculativeResult attempt) {
             boolean full = (number + 1) % EVERY == 0 && attempt.change().whole();
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            try (DataOutputStream out = new DataOutputStream(bytes)) {
-                out.writeLong(term);
-                byte[] state = new byte[full ? attempt.change().bytes().remaining() : 0];
-                attempt.change().bytes().get(state);
-                out.writeBoolean(full);
-                out.writeInt(state.length);
-                out.write(state);
-                for (int i = 0; i < attempt.calls().size(); i++) {
-                    byte[] result = new byte[attempt.results().get(i).remaining()];
-                    attempt.results().get(i).duplicate().get(result);
-                    out.writeLong(attempt.calls().get(i).index());
-                    out.writeInt(result.length);
-                    out.write(result);
-                }
-            } catch (IOException e) {
-                throw new AssertionError(e);
+            ByteWriter out = new ByteWriter().putLong(term).putFlag(full);
+            out.putBytes((full ? attempt.change() : StateChange.NONE).bytes());
+            for (int i = 0; i < attempt.calls().size(); i++) {
+                out.putLong(attempt.calls().get(i).index())
+                        .putBytes(attempt.results().get(i));
             }
-            context.send(ByteBuffer.wrap(bytes.toByteArray()));
+            context.send(out.buffer());
         }
 
         @Override
-        public void received(MemberId by, ByteBuffer message, long index) {
+        public void received(MemberId by, ByteReader message, long index) {
             if (message.getLong() != term || !replicas.get(0).equals(by)) {
                 return;
             }
-            boolean full = message.get() == 1;
-            ByteBuffer state = slice(message);
+            boolean full = message.getFlag();
+            ByteBuffer state = message.getBytesView(StateChange.MAX_BYTES);
             number++;
             trying = false;
             while (message.hasRemaining()) {
                 ServiceCall call = open.remove(message.getLong());
-                ByteBuffer result = slice(message);
+                ByteBuffer result = message.getBytesView(ServiceCall.MAX_RESULT_BYTES);
                 if (call != null) {
                     since.put(call.index(), call);
                     context.answer(call.index(), result);
@@ -118,13 +103,6 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
             }
             context.apply(full ? new StateChange(true, state) : StateChange.NONE, index, isFirst());
             attempt();
-        }
-
-        private static ByteBuffer slice(ByteBuffer in) {
-            int length = in.getInt();
-            ByteBuffer slice = in.slice(in.position(), length);
-            in.position(in.position() + length);
-            return slice;
         }
 
         @Override
@@ -140,30 +118,25 @@ final class PassiveWithCheckpoints implements ReplicationAlgorithm {
         }
 
         @Override
-        public void save(DataOutput out) throws IOException {
-            out.writeLong(term);
-            out.writeLong(number);
+        public void save(ByteWriter out) {
+            out.putLong(term);
+            out.putLong(number);
             for (Map<Long, ServiceCall> calls : List.of(open, since)) {
-                out.writeInt(calls.size());
+                out.putInt(calls.size());
                 for (ServiceCall call : calls.values()) {
-                    byte[] request = new byte[call.request().remaining()];
-                    call.request().get(request);
-                    out.writeLong(call.index());
-                    out.writeInt(request.length);
-                    out.write(request);
+                    out.putLong(call.index()).putBytes(call.request());
                 }
             }
         }
 
         @Override
-        public void restore(DataInput in) throws IOException {
-            term = in.readLong();
-            number = in.readLong();
+        public void restore(ByteReader in) {
+            term = in.getLong();
+            number = in.getLong();
             for (Map<Long, ServiceCall> calls : List.of(open, since)) {
-                for (int left = in.readInt(); left > 0; left--) {
-                    long index = in.readLong();
-                    byte[] request = new byte[in.readInt()];
-                    in.readFully(request);
+                for (int left = in.getInt(); left > 0; left--) {
+                    long index = in.getLong();
+                    byte[] request = in.getBytes(ServiceCall.MAX_REQUEST_BYTES);
                     calls.put(index, new ServiceCall(index, new MemberId("somebody", 0), ByteBuffer.wrap(request)));
                 }
             }

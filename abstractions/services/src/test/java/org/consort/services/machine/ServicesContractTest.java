@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ class ServicesContractTest extends AbstractionContract {
     }
 
     private static ByteBuffer said(SeededRandom random, byte[] bytes) {
-        ByteBuffer message = ByteBuffer.allocate(200);
+        ByteBuffer message = ByteBuffer.allocate(200).order(ByteOrder.LITTLE_ENDIAN);
         if (random.chance(0.5)) {
             message.put((byte) random.between(1, 3)).putLong(random.between(2, 100));
             return message.put((byte) 1).putLong(random.any()).flip();

@@ -1,0 +1,33 @@
+package org.consort.models;
+
+import java.nio.ByteBuffer;
+import org.consort.ErrorCode;
+
+/** A state machine refuses a request before it has changed anything. This is an expected outcome, so the exception has no stack trace. */
+public final class DeclinedException extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final Enum<?> reason;
+
+    /** Creates an exception with one of the model's error codes, and a detail for the caller. */
+    public <E extends Enum<E> & ErrorCode> DeclinedException(E reason, String detail) {
+        super(detail, null, false, false);
+        this.reason = reason;
+    }
+
+    /** The model's error code. */
+    public ErrorCode reason() {
+        return (ErrorCode) reason;
+    }
+
+    /** The response that tells the submitter. */
+    ByteBuffer response() {
+        return Responses.refused(reason, detail());
+    }
+
+    /** What happened, and what the caller can do. */
+    public String detail() {
+        return String.valueOf(getMessage());
+    }
+}

@@ -1,0 +1,137 @@
+package org.consort.models;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.consort.ErrorCode;
+import org.consort.MemberId;
+import org.consort.Receipt;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a state machine that is the same in all models. It turns refused and malformed requests into responses, and it passes a restored state
+ * from the thread that read it to the group's thread.
+ *
+ * <p>A subclass must call {@link #enter} first in the other methods that the host calls on the group's thread, such as {@link #viewChanged}.
+ *
+ * @param <S> the state as it is read from a snapshot
+ */
+public abstract class ModelStateMachine<S> implements StateMachine {
+
+    private final StateMachineContext context;
+    private final ModelCounters counters;
+    private final MemberId self;
+    private final AtomicReference<@Nullable S> restored = new AtomicReference<>();
+    private boolean serves;
+
+    /** Creates the state machine of one incarnation. */
+    protected ModelStateMachine(StateMachineContext context, ModelCounters counters) {
+        this.context = context;
+        this.counters = counters;
+        // group.self() changes when the next incarnation begins.
+        this.self = context.group().self();
+    }
+
+    /** The context of this incarnation. Any thread. */
+    public final StateMachineContext context() {
+        return context;
+    }
+
+    /** The member that this state machine belongs to. Any thread. */
+    public final MemberId self() {
+        return self;
+    }
+
+    @Override
+    public final ByteBuffer apply(Entry entry) {
+        enter();
+        try {
+            return execute(entry, reader(entry));
+        } catch (DeclinedException e) {
+            counters.refused.increment();
+            declined(e.reason());
+            return entry.isLocal() ? e.response() : NOTHING;
+        } catch (MalformedException e) {
+            counters.malformed.increment();
+            return entry.isLocal() ? malformed(e.getMessage()) : NOTHING;
+        }
+    }
+
+    @Override
+    public final Snapshot snapshot() {
+        enter();
+        return capture();
+    }
+
+    @Override
+    public final void restore(InputStream in) throws IOException {
+        restored.set(read(in));
+    }
+
+    /**
+     * Executes the request in an entry, completely or not at all, and returns the response.
+     *
+     * @throws DeclinedException if the request is refused
+     * @throws MalformedException if it can't be decoded
+     */
+    protected abstract ByteBuffer execute(Entry entry, ByteReader in);
+
+    /** The response to an entry that can't be decoded. */
+    protected abstract ByteBuffer malformed(String why);
+
+    /** Called after a request was refused. */
+    protected void declined(ErrorCode reason) {}
+
+    /** Captures the present state; see {@link StateMachine#snapshot}. */
+    protected abstract Snapshot capture();
+
+    /** Reads a snapshot, on another thread than the group's. It must not change the present state. */
+    protected abstract S read(InputStream in) throws IOException;
+
+    /**
+     * Starts to serve. Called on the group's thread before the first event, and again after each {@link #restore}.
+     *
+     * @param restored the state that replaces the present one; empty if the state machine keeps its initial state
+     */
+    protected abstract void begin(Optional<S> restored);
+
+    /** Calls {@link #begin} if that is due. */
+    protected final void enter() {
+        if (!serves || restored.get() != null) {
+            serves = true;
+            begin(Optional.ofNullable(restored.getAndSet(null)));
+        }
+    }
+
+    /** Whether {@link #begin} was called. Group's thread. */
+    protected final boolean serves() {
+        return serves;
+    }
+
+    /** A reader of an entry's payload. The views that it returns are read-only. */
+    protected static ByteReader reader(Entry entry) {
+        // Each call of payload() returns a new buffer. Setting its order saves the reader a second one.
+        return ByteReader.of(entry.payload().order(ByteOrder.LITTLE_ENDIAN));
+    }
+
+    /** The position of an entry in the log. */
+    protected static Receipt receipt(Entry entry) {
+        return new Receipt(entry.epoch(), entry.index());
+    }
+
+    /** Throws {@link MalformedException} if an entry is larger than the limit. */
+    protected static void checkLength(Entry entry, int limitBytes) {
+        if (entry.length() > limitBytes) {
+            throw new MalformedException("an entry of " + entry.length() + " bytes");
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package org.consort.models;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+
+/** Checks and encodes the names of tables, regions, barriers, agreements and services. A name is encoded as its length in 1 byte, and ASCII. */
+public final class Names {
+
+    /** Maximum length of a name, in characters and in bytes. */
+    public static final int LIMIT = 64;
+
+    private Names() {}
+
+    /** Whether the text has 1 to 64 characters of {@code [A-Za-z0-9._-]}. */
+    public static boolean isName(String name) {
+        boolean valid = !name.isEmpty() && name.length() <= LIMIT;
+        for (int i = 0; valid && i < name.length(); i++) {
+            char c = name.charAt(i);
+            valid = c >= 'a' && c <= 'z'
+                    || c >= 'A' && c <= 'Z'
+                    || c >= '0' && c <= '9'
+                    || c == '.'
+                    || c == '_'
+                    || c == '-';
+        }
+        return valid;
+    }
+
+    /**
+     * Returns a name that a user has passed, if it is valid.
+     *
+     * @param what how the error message calls it, for example {@code table name}
+     * @throws IllegalArgumentException if it is invalid
+     */
+    public static String check(String what, String name) {
+        if (!isName(name)) {
+            throw new IllegalArgumentException(
+                    what + " '" + name + "': use 1 to " + LIMIT + " characters of letters, digits, '.', '_' and '-'");
+        }
+        return name;
+    }
+
+    /** Appends a name that was checked. Returns the writer. */
+    public static ByteWriter write(ByteWriter out, String name) {
+        return out.putByte(name.length()).putRaw(name.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Reads a name. Throws {@link MalformedException} if it is invalid. */
+    public static String read(ByteReader in) {
+        String name = in.getRawText(length(in));
+        in.check(isName(name), "an invalid name");
+        return name;
+    }
+
+    /** Reads the bytes of a name without a copy, to look it up. Only its length is checked. */
+    public static ByteBuffer readView(ByteReader in) {
+        return in.getRawView(length(in));
+    }
+
+    private static int length(ByteReader in) {
+        int length = in.getByte();
+        if (length == 0 || length > LIMIT) {
+            throw new MalformedException("a name of " + length + " bytes");
+        }
+        return length;
+    }
+}

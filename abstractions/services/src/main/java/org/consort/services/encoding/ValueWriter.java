@@ -1,0 +1,50 @@
+package org.consort.services.encoding;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import org.consort.models.ByteStreamWriter;
+import org.consort.spi.ByteWriter;
+import org.jspecify.annotations.Nullable;
+
+/** Writes values to a stream, and limits the depth of nested values. */
+final class ValueWriter {
+
+    static final int DEPTH = 64;
+
+    private final ByteStreamWriter out;
+    private int depth;
+
+    private ValueWriter(OutputStream out) {
+        this.out = new ByteStreamWriter(out);
+    }
+
+    /** Writes one value completely. */
+    static void write(Shape shape, @Nullable Object value, OutputStream stream) throws IOException {
+        ValueWriter writer = new ValueWriter(stream);
+        shape.write(value, writer);
+        writer.out.drain();
+    }
+
+    void enter() {
+        if (++depth > DEPTH) {
+            throw new IllegalArgumentException(
+                    "a value is more than " + DEPTH + " levels deep: does it contain itself?");
+        }
+    }
+
+    void leave() {
+        depth--;
+    }
+
+    ByteWriter fields() throws IOException {
+        return out.fields();
+    }
+
+    void bytes(byte[] bytes) throws IOException {
+        out.putBytes(bytes);
+    }
+
+    void raw(byte[] bytes) throws IOException {
+        out.putRaw(bytes, 0, bytes.length);
+    }
+}
