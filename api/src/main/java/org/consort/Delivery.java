@@ -6,6 +6,9 @@ public enum Delivery {
     BEST_EFFORT,
     /** Delivered by all surviving members or by none. Messages of one sender stay in order. */
     RELIABLE,
-    /** As {@link #RELIABLE}, and in the group's total order: the message is an entry of the log, and is acknowledged with a receipt. */
+    /**
+     * Like {@link #RELIABLE}, and delivered in the group's total order. The message is an entry of the log, and is acknowledged with a
+     * receipt.
+     */
     ATOMIC
 }

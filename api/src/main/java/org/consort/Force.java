@@ -1,9 +1,9 @@
 package org.consort;
 
-/** When an operator may force a change of the stack; see {@link Group#changeStack(Stack, Force)}. */
+/** When an operator may force a change of the stack; see {@link Group#changeStack(ProtocolStack, Force)}. */
 public enum Force {
-    /** Only if the protocol can't order anything any more at any member that can be reached. */
+    /** Force the change only if the protocol can no longer order messages at any reachable member. */
     IF_WEDGED,
-    /** Even if the protocol still orders submissions. Unreachable members may acknowledge submissions that are lost then. */
+    /** Force the change even if the protocol still orders messages. Submissions that unreachable members acknowledge may then be lost. */
     EVEN_IF_ORDERING
 }

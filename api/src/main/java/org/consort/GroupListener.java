@@ -1,16 +1,16 @@
 package org.consort;
 
 /**
- * Receives the events of a group. Each group has one callback thread, named {@code consort-GROUP-callbacks}. It makes all these calls, one at a time,
- * in the order of the log. A slow listener delays later callbacks, which the statistics show, but never heartbeats or views. When too many callbacks
- * wait, members answer BUSY until the listener has caught up. If it makes no progress at all, its node leaves the group. This happens, for example,
- * if a listener waits for a future of the group or its models, see {@link Group}.
+ * Receives the events of a group. Each group has one callback thread, named {@code consort-GROUP-callbacks}. That thread makes all calls,
+ * one at a time, in log order. A slow listener delays later callbacks, but never heartbeats or views. When too many callbacks are queued,
+ * submissions are rejected with {@code BUSY} until the listener has caught up. If a listener makes no progress at all, its node leaves the
+ * group. A listener must not wait for a future of the group or its models; see {@link Group}.
  */
 public interface GroupListener {
 
     /**
      * Whether this listener wants messages. Must always return the same value; it is called when the listener is registered. If no listener
-     * wants messages, the group does not copy them. So a listener that only needs views and stacks should return false.
+     * wants messages, the group does not copy them. A listener that only needs views and stacks should therefore return false.
      */
     default boolean hearsMessages() {
         return true;
@@ -26,7 +26,7 @@ public interface GroupListener {
     default void onView(View view) {}
 
     /**
-     * The state of this node in the group has changed, or an active member has something else to report, for example that its disk fails.
+     * The state of this node in the group has changed, or its description has. For example, an active member reports a failing disk here.
      *
      * @param why see {@link Group#stateDetail}
      */
@@ -36,9 +36,9 @@ public interface GroupListener {
     default void onStack(ProtocolStack stack, long epoch) {}
 
     /**
-     * This node suspects that a member has failed, because nothing comes from it or it makes no progress; or it no longer suspects that. The
-     * suspicion may be wrong, and other members may not share it. What the members agree on is the next view. Called soon after the event, at no
-     * defined position of the log.
+     * This node has started or stopped suspecting a member. A member is suspected when it is silent or makes no progress. The suspicion may
+     * be wrong, and other members may not share it. Only the next view is authoritative. Called soon after the event, at no defined
+     * position of the log.
      *
      * @param why the reason, as a message for operators
      */

@@ -10,8 +10,8 @@ import java.util.Map;
  * @param name the group's name
  * @param protocol type of the protocol that a founder starts with; a joiner adopts the group's
  * @param transport name of the transport that a founder starts with; a joiner adopts the group's
- * @param seeds addresses where the node looks for the group, in the transport's format; its own address may be among them. An address on another
- *     transport than {@code transport} begins with the name of that one, as in {@code main@127.0.0.1:7800}
+ * @param seeds addresses where the node looks for the group, in the transport's format; its own address may be among them. An address on a
+ *     different transport is prefixed with that transport's name, as in {@code main@127.0.0.1:7800}
  * @param settings host settings by their own names, and protocol settings as {@code PROTOCOL.name}, for example {@code ring.resilience}
  */
 public record GroupSettings(
@@ -24,27 +24,27 @@ public record GroupSettings(
         settings = Map.copyOf(settings);
     }
 
-    /** A group of this name over the ring protocol and the TCP transport. */
+    /** Returns the default settings for a group: the ring protocol over the TCP transport. */
     public static GroupSettings named(String name) {
         return new GroupSettings(name, "ring", "tcp", List.of(), Map.of());
     }
 
-    /** The same with these seeds. */
+    /** Returns a copy with these seeds. */
     public GroupSettings seeds(String... addresses) {
         return new GroupSettings(name, protocol, transport, List.of(addresses), settings);
     }
 
-    /** The same over another protocol. */
+    /** Returns a copy with another protocol. */
     public GroupSettings protocol(String type) {
         return new GroupSettings(name, type, transport, seeds, settings);
     }
 
-    /** The same over another transport. */
+    /** Returns a copy with another transport. */
     public GroupSettings transport(String named) {
         return new GroupSettings(name, protocol, named, seeds, settings);
     }
 
-    /** The same with one more setting. */
+    /** Returns a copy with one more setting. */
     public GroupSettings with(String key, String value) {
         Map<String, String> more = new LinkedHashMap<>(settings);
         more.put(key, value);

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A message as listeners get it.
+ * A message that is delivered to listeners.
  *
  * @param sender the member that submitted it
  * @param level its delivery guarantee
@@ -28,7 +28,7 @@ public record Message(MemberId sender, Delivery level, Receipt receipt, ByteBuff
         return Names.check("message id", id);
     }
 
-    /** The bytes. Each call returns a buffer with its own position, so listeners do not disturb each other. */
+    /** The bytes. Each call returns a buffer with its own position, so listeners do not affect each other. */
     @Override
     public ByteBuffer payload() {
         return payload.asReadOnlyBuffer();

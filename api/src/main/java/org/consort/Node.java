@@ -23,13 +23,13 @@ public interface Node extends AutoCloseable {
     String name();
 
     /**
-     * Joins a group, which it finds through the seeds. The node founds the group if there are no seeds, or if it is the first of them and knows that
-     * none of the others is in the group. Returns at once; see {@link Group#joined()}.
+     * Joins a group, which it finds through the seeds. The node founds the group if there are no seeds, or if it is the first of them and
+     * knows that none of the others is in the group. Returns immediately; see {@link Group#joined()}.
      *
-     * @param abstractions the caller's own models for this group, in addition to those that are installed; every member of a group must have the same
-     *     ones
-     * @throws IllegalArgumentException for an unknown or invalid setting of the group, or of its transport, which opens with the first group that
-     *     uses it; names the most similar known setting
+     * @param models the caller's own models for this group, in addition to those that are installed; every member of a group must have the
+     *     same ones
+     * @throws IllegalArgumentException for an unknown or invalid setting of the group, or of its transport, which opens with the first
+     *     group that uses it; names the most similar known setting
      * @throws java.io.UncheckedIOException if the transport can't open its port
      * @throws IllegalStateException if the node has already joined a group of this name
      */
@@ -42,8 +42,8 @@ public interface Node extends AutoCloseable {
     Optional<Group> group(String name);
 
     /**
-     * Leaves all groups in good order, waits for at most five seconds, then closes transports and threads. If a callback of a group calls this, it does not
-     * wait: the node closes after the callback.
+     * Leaves all groups gracefully, waiting up to five seconds, and then closes transports and threads. If called from a group's callback,
+     * it returns immediately, and the node closes after the callback.
      */
     @Override
     void close();

@@ -8,9 +8,9 @@ import java.util.TreeMap;
  * The configuration of a node: its name, its properties, and the settings of each transport.
  *
  * @param name stable name of the node; must be unique among the nodes that connect to each other
- * @param properties properties that every view has for this node's member
- * @param transports the settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is not a transport type, the
- *     setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}
+ * @param properties properties that this node announces to its groups; see {@link Member#properties}
+ * @param transports the settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is not a transport type,
+ *     the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}
  */
 public record NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports) {
 
@@ -23,12 +23,12 @@ public record NodeSettings(String name, Map<String, String> properties, Map<Stri
         transports = Map.copyOf(copy);
     }
 
-    /** A node of this name with default settings. */
+    /** Returns the default settings for a node of this name. */
     public static NodeSettings named(String name) {
         return new NodeSettings(name, Map.of(), Map.of());
     }
 
-    /** The same with one more setting of a transport. */
+    /** Returns a copy with one more transport setting. */
     public NodeSettings with(String transport, String key, String value) {
         Map<String, Map<String, String>> all = new LinkedHashMap<>(transports);
         Map<String, String> one = new LinkedHashMap<>(all.getOrDefault(transport, Map.of()));
@@ -37,7 +37,7 @@ public record NodeSettings(String name, Map<String, String> properties, Map<Stri
         return new NodeSettings(name, properties, all);
     }
 
-    /** The same with one more property. */
+    /** Returns a copy with one more property. */
     public NodeSettings property(String key, String value) {
         Map<String, String> more = new LinkedHashMap<>(properties);
         more.put(key, value);

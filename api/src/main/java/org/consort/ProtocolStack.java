@@ -23,32 +23,32 @@ public record ProtocolStack(String protocol, String transport, String security, 
         settings = Map.copyOf(settings);
     }
 
-    /** A protocol over a transport, at the group's present security level. */
+    /** Creates a stack that keeps the group's current security level. */
     public ProtocolStack(String protocol, String transport, Map<String, String> settings) {
         this(protocol, transport, "", settings);
     }
 
-    /** A protocol over the group's present transport, at its present security level. */
+    /** Creates a stack that keeps the group's current transport and security level. */
     public ProtocolStack(String protocol, Map<String, String> settings) {
         this(protocol, "", "", settings);
     }
 
-    /** A protocol with default settings, over the group's present transport. */
+    /** Returns a stack of this protocol with its default settings. It keeps the group's current transport and security level. */
     public static ProtocolStack of(String protocol) {
         return new ProtocolStack(protocol, Map.of());
     }
 
-    /** The same over the transport of this name. */
+    /** Returns a copy with the transport of this name. */
     public ProtocolStack over(String name) {
         return new ProtocolStack(protocol, name, security, settings);
     }
 
-    /** The same at this security level. */
+    /** Returns a copy with this security level. */
     public ProtocolStack secured(String level) {
         return new ProtocolStack(protocol, transport, level, settings);
     }
 
-    /** The same with one more setting, or another value for it. */
+    /** Returns a copy with this protocol setting added or replaced. */
     public ProtocolStack with(String name, String value) {
         Map<String, String> more = new TreeMap<>(settings);
         more.put(name, value);

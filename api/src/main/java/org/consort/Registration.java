@@ -1,6 +1,6 @@
 package org.consort;
 
-/** Undoes a registration when closed. Closing twice does nothing. */
+/** A handle that cancels a registration when it is closed. Closing it again has no effect. */
 public interface Registration extends AutoCloseable {
     @Override
     void close();

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An agreed and numbered membership of a group. A view is itself an entry of the log.
+ * The agreed list of a group's members at one point in its log. A view is itself an entry of the log.
  *
  * <p>Two members that install a view with the same {@code line} and {@code number} install the same view, after the same deliveries.
  *
- * @param line identifies the continuous history that this view belongs to. It is chosen at random when the group is founded, and again when a part of
- *     the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two parts never have the same line by accident. Its upper bits count how
- *     often the group was forced, see {@link #forces}
- * @param number 1 for the founder's view, and one more for each later view
+ * @param line identifies the continuous history that this view belongs to. It is chosen at random when the group is founded, and again when
+ *     a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two parts never have the same line by accident. Its
+ *     upper bits count how often the group was forced, see {@link #forces}
+ * @param number 1 for the founder's view, and incremented for each later view
  * @param index index of the view's entry in the log
  * @param policy decides which members may form the next view
  * @param quorumOf names of the configured members under {@link Policy#STATIC}; otherwise empty
@@ -78,22 +78,20 @@ public record View(
         return members.get(0);
     }
 
-    /**
-     * How often an operator had forced the group to continue before this line began. When two lines meet, the one with the greater number prevails.
-     */
+    /** Returns how often the group had been forced when this line began. When two lines meet, the one with the greater count wins. */
     public static int forces(long line) {
         return (int) (line >>> FORCES_SHIFT);
     }
 
-    /** Another line with these random bits that was forced as often. */
+    /** Returns a new line ID from random bits, with the same force count as the given line. Used by protocols. */
     public static long siblingLine(long line, long drawn) {
         return line & ~DRAWN | drawn & DRAWN;
     }
 
     /**
-     * Another line with these random bits that was forced once more.
+     * Returns a new line ID from random bits, with a force count one greater than that of the given line. Used by the host.
      *
-     * @throws IllegalStateException if the group was forced too often: found it anew
+     * @throws IllegalStateException if the force count would overflow; the group must then be founded again
      */
     public static long forcedLine(long line, long drawn) {
         if (forces(line) == forces(~0L)) {

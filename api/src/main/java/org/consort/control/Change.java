@@ -7,14 +7,14 @@ import java.time.Duration;
 import org.consort.spi.Utf8;
 
 /**
- * A change to be submitted.
+ * A change to submit to the group.
  *
- * @param type its type, registered at the submitter
- * @param argument what handlers get, at most {@link #ARGUMENT_LIMIT} bytes
- * @param target who executes it; ignored for inline types, which every member executes
- * @param rule what decides
- * @param limit how long it may take until the decision, 1 ms to 24 h
- * @param ejectOnMismatch whether members whose result differs, if the type is deterministic, are ejected from the group
+ * @param type the change type, which must be registered at the submitting member
+ * @param argument the input of the handlers, at most {@link #ARGUMENT_LIMIT} bytes
+ * @param target the members that execute it; ignored for inline types, which every member executes
+ * @param rule the condition under which it commits
+ * @param limit the maximum time until the decision, from 1 ms to 24 h
+ * @param ejectOnMismatch whether to eject members whose result differs from the majority's; applies only to deterministic types
  */
 public record Change(
         String type, ByteBuffer argument, Target target, CommitRule rule, Duration limit, boolean ejectOnMismatch) {
@@ -22,7 +22,7 @@ public record Change(
     /** The longest argument, in bytes. */
     public static final int ARGUMENT_LIMIT = 1 << 20;
 
-    /** The longest time limit. */
+    /** The maximum timeout. */
     public static final Duration LONGEST = Duration.ofHours(24);
 
     /**
@@ -44,32 +44,32 @@ public record Change(
         }
     }
 
-    /** A change at all members, which commits if all succeed within 30 seconds. */
+    /** Returns a change that all members execute. It commits if all of them succeed within 30 seconds. */
     public static Change of(String type, ByteBuffer argument) {
         return new Change(type, argument, Target.all(), CommitRule.all(), Duration.ofSeconds(30), false);
     }
 
-    /** The same, with a UTF-8 text as the argument. */
+    /** Like {@link #of(String, ByteBuffer)}, with a string as the argument, encoded in UTF-8. */
     public static Change of(String type, String argument) {
         return of(type, ByteBuffer.wrap(Utf8.encode(argument)));
     }
 
-    /** The same at other members. */
+    /** Returns a copy with another target. */
     public Change at(Target where) {
         return new Change(type, argument, where, rule, limit, ejectOnMismatch);
     }
 
-    /** The same with another rule. */
+    /** Returns a copy with another rule. */
     public Change decidedBy(CommitRule by) {
         return new Change(type, argument, target, by, limit, ejectOnMismatch);
     }
 
-    /** The same with another time limit. */
+    /** Returns a copy with another timeout. */
     public Change within(Duration time) {
         return new Change(type, argument, target, rule, time, ejectOnMismatch);
     }
 
-    /** The same, but diverged members are ejected from the group. */
+    /** Returns a copy that ejects members whose result differs from the majority's. */
     public Change ejectingOnMismatch() {
         return new Change(type, argument, target, rule, limit, true);
     }

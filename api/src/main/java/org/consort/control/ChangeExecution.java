@@ -8,10 +8,10 @@ import org.consort.Receipt;
 /**
  * A change as its handler sees it.
  *
- * @param type its type
+ * @param type the change type
  * @param argument the submitter's argument; read-only, each call returns a new view
  * @param receipt position of the change in the log; unique, so a handler can use it as the key for what it prepared
- * @param origin who submitted it
+ * @param origin the member that submitted it
  */
 public record ChangeExecution(String type, ByteBuffer argument, Receipt receipt, MemberId origin) {
 

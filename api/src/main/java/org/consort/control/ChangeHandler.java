@@ -6,18 +6,18 @@ import java.util.Set;
 /**
  * Executes changes in two steps. Called on the group's worker threads, so it may block.
  *
- * <p>Calls for conflicting changes come one after another, in the order of the log, and each sees the effects of those
- * before it. Changes of one type conflict, unless their {@link #resources} differ; then their calls may run concurrently.
+ * <p>Calls for conflicting changes come one after another, in the order of the log, and each sees the effects of those before it. Changes
+ * of one type conflict, unless they have disjoint {@link #resources}. Calls for changes that don't conflict may run concurrently.
  * {@link #snapshot} and {@link #restore} never run concurrently with another call.
  */
 public non-sealed interface ChangeHandler extends Handler {
 
     /**
-     * Executes the change as far as it can still be undone. Called at targets only.
+     * Prepares the change, in a way that can still be undone. Called only at the change's targets.
      *
-     * @return the result. The group agrees on it in full up to {@link Result#VALUE_LIMIT} bytes, and on its digest beyond.
-     *     Null counts as an empty result.
-     * @throws Exception if it can't be done: a failed result, with this exception's message as the reason
+     * @return the result; null counts as empty. The group records a result of up to {@link Result#VALUE_LIMIT} bytes in full, and only the
+     *     digest of a longer one
+     * @throws Exception if the change can't be prepared. The result is then a failure, with the exception's message as the reason
      */
     ByteBuffer prepare(ChangeExecution execution) throws Exception;
 
@@ -27,17 +27,20 @@ public non-sealed interface ChangeHandler extends Handler {
      */
     default void commit(ChangeExecution execution, Decision decision) {}
 
-    /** Undoes what {@link #prepare} did. Called wherever that was called, even if it failed. Must not fail. */
+    /** Undoes what {@link #prepare} did. Called at every member that called {@code prepare}, even if that call failed. Must not fail. */
     default void rollBack(ChangeExecution execution, Decision decision) {}
 
-    /** Whether all targets must come to the same result. Members whose result differs from most have diverged. */
+    /**
+     * Whether all targets must produce the same result. A result that differs from the majority's is reported as
+     * {@link Result.Kind#DIVERGED}.
+     */
     default boolean deterministic() {
         return false;
     }
 
     /**
-     * Names of the resources that a change touches. Called at the member that submits it. Changes conflict if they have a
-     * name in common, even if their types differ. Empty: it touches everything of its type.
+     * Returns the names of the resources that a change touches. Called at the member that submits it. Changes conflict if they have a name
+     * in common, even if their types differ. An empty set means that the change conflicts with all changes of its type.
      *
      * @return at most 16 names of at most 64 characters
      */

@@ -1,20 +1,20 @@
 package org.consort.control;
 
 /**
- * What decides a change. A target that left the view before it answered, one that failed, and a diverged member under a
- * deterministic type have not succeeded. The decision is made as soon as no further answer can change it. Only deterministic
- * types and registered functions always wait for all answers.
+ * The condition under which a change commits. A target does not count as successful if it failed, if its result diverged, or if it left the
+ * view before answering. The decision is made as soon as no further answer can change it. Deterministic types and registered functions
+ * always wait for all answers.
  */
 public sealed interface CommitRule {
 
-    /** All targets succeed. A change without any target doesn't commit. */
+    /** Commits if all targets succeed. A change without any target doesn't commit. */
     record All() implements CommitRule {}
 
-    /** More than half of the targets succeed. */
+    /** Commits if more than half of the targets succeed. */
     record Majority() implements CommitRule {}
 
     /**
-     * So many targets succeed.
+     * Commits if at least this many targets succeed.
      *
      * @param count at least 1
      */
@@ -32,9 +32,9 @@ public sealed interface CommitRule {
     }
 
     /**
-     * A function of the results, which members registered under this name. It is enough if one member has it.
+     * Lets a {@link DecisionFunction} decide. At least one member must have registered it.
      *
-     * @param name see {@link Control#register(String, Judgement)}
+     * @param name the name given to {@link Control#register(String, DecisionFunction)}
      */
     record Named(String name) implements CommitRule {
         /** Checks the name. */
@@ -43,27 +43,27 @@ public sealed interface CommitRule {
         }
     }
 
-    /** All targets succeed. */
+    /** Commits if all targets succeed. */
     static CommitRule all() {
         return new All();
     }
 
-    /** More than half of the targets succeed. */
+    /** Commits if more than half of the targets succeed. */
     static CommitRule majority() {
         return new Majority();
     }
 
-    /** One target succeeds. */
+    /** Commits if at least one target succeeds. */
     static CommitRule any() {
         return new AtLeast(1);
     }
 
-    /** So many targets succeed. */
+    /** Commits if at least this many targets succeed. */
     static CommitRule atLeast(int count) {
         return new AtLeast(count);
     }
 
-    /** A registered function decides. */
+    /** Lets the function that is registered under this name decide. */
     static CommitRule named(String name) {
         return new Named(name);
     }

@@ -5,8 +5,7 @@ import java.util.stream.Collectors;
 import org.consort.Member;
 
 /**
- * A condition on a member's properties. Outside the JVM it is always a text: {@code toString} writes what {@link #parse}
- * reads.
+ * A condition on a member's properties. {@code toString} returns its text form, which {@link #parse} reads.
  *
  * <pre>{@code
  * condition  and  { "or" and }
@@ -14,9 +13,8 @@ import org.consort.Member;
  * not        "not" not | "(" condition ")" | key | key "=" value
  * }</pre>
  *
- * <p>A key alone asks whether the member has the property. {@code name} is the member's name, unless it has a property of
- * that name. Keys and values are words of letters, digits and {@code . _ - : / @ +}, or anything in single quotes, with
- * quotes doubled.
+ * <p>A key alone tests whether the member has the property. {@code name} is the member's name, unless it has a property of that name. Keys
+ * and values are words of letters, digits and {@code . _ - : / @ +}, or anything in single quotes, with quotes doubled.
  */
 public sealed interface Condition {
 
@@ -103,11 +101,11 @@ public sealed interface Condition {
         }
     }
 
-    /** Whether a member meets it. */
+    /** Returns whether a member satisfies this condition. */
     boolean holds(Member member);
 
     /**
-     * Reads a condition.
+     * Parses a condition.
      *
      * @throws IllegalArgumentException if the text is invalid; the message says where, and what was expected there
      */

@@ -5,22 +5,22 @@ import java.util.Objects;
 import org.consort.Receipt;
 
 /**
- * What the group agreed on about a change.
+ * The group's decision on a change.
  *
- * @param receipt position of the change in the log
- * @param decidedAt index of the entry that decided it
- * @param outcome what was decided
- * @param results of its targets, oldest member first; of an inline change, only the submitter's own
+ * @param receipt the position of the change in the log
+ * @param decidedAt the index of the entry that decided it
+ * @param outcome whether it was committed
+ * @param results the results of its targets, oldest member first; for an inline change, only the submitter's result
  */
 public record Decision(Receipt receipt, long decidedAt, Outcome outcome, List<Result> results) {
 
-    /** What was decided. */
+    /** Whether a change was committed. */
     public enum Outcome {
         /** The rule was met; all members commit. */
         COMMITTED,
         /** The rule was not met; members that prepared the change roll it back. */
         ROLLED_BACK,
-        /** The time limit expired before the rule was met; members that prepared the change roll it back. */
+        /** The timeout expired before the rule was met; members that prepared the change roll it back. */
         EXPIRED
     }
 
@@ -31,7 +31,7 @@ public record Decision(Receipt receipt, long decidedAt, Outcome outcome, List<Re
         results = List.copyOf(results);
     }
 
-    /** Whether it was committed. An inline change always is, even if its handler threw; then its result says so. */
+    /** Returns whether the change was committed. An inline change is always committed; if its handler threw, its result is a failure. */
     public boolean committed() {
         return outcome == Outcome.COMMITTED;
     }

@@ -7,9 +7,9 @@ import java.util.List;
 public interface DecisionFunction {
 
     /**
-     * Whether to commit. Called at several members; the first answer in the log decides.
+     * Returns whether to commit the change. Called at several members; the first answer in the log decides.
      *
-     * @param results of all targets, oldest member first: none is {@link Result.Kind#NO_ANSWER}
+     * @param results the results of all targets, oldest member first; none is {@link Result.Kind#NO_ANSWER}
      */
     boolean commits(List<Result> results);
 }

@@ -2,15 +2,15 @@ package org.consort.control;
 
 import java.nio.ByteBuffer;
 
-/** What a member does with changes of one type, and the state that it keeps for them. */
+/** Executes the changes of one type at a member, and owns the state that they modify. */
 public sealed interface Handler permits ChangeHandler, InlineHandler {
 
-    /** A state without bytes. */
+    /** An empty state or result. */
     ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     /**
-     * The state that joiners adopt: what all members share after the changes committed so far. Changes that are prepared and
-     * not decided yet are not part of it. Called on the same threads as the other methods; must not take long.
+     * Returns the state that is transferred to joiners. It must contain all committed changes, and no change that is only prepared. Called
+     * on the same threads as the other methods; must not take long.
      *
      * @return at most 64 MiB; copied
      */
@@ -19,8 +19,8 @@ public sealed interface Handler permits ChangeHandler, InlineHandler {
     }
 
     /**
-     * Replaces the current state: when the handler is registered and the group has a state for it, and whenever this node
-     * rejoins. All earlier calls have ended by then. Forget changes that were prepared and not decided: they are not rolled
+     * Replaces the current state. Called when the handler is registered and the group already has a state for it, and whenever this node
+     * rejoins. All earlier calls have returned by then. Discard changes that were prepared but not decided, because they will not be rolled
      * back.
      *
      * @param state what {@link #snapshot} returned at some member; empty for the state before any change

@@ -5,35 +5,35 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The one linear history of changes, as one member knows it at one moment.
+ * A snapshot of the group's linear history of changes, as one member knows it.
  *
- * @param head count and hash of all decided changes, kept or not
- * @param records the newest of them, oldest first, without gaps up to the head
+ * @param head the count and hash of all decided changes, including those whose records were discarded
+ * @param records the most recent records, oldest first, without gaps up to the head
  */
 public record History(HistoryHead head, List<HistoryRecord> records) {
 
     /** How two histories relate to each other. */
     public sealed interface Comparison {
 
-        /** They are the same. */
+        /** The histories are identical. */
         record Same() implements Comparison {}
 
-        /** One continues the other. */
+        /** This history contains the other one, and this many more records. */
         record Ahead(long byRecords) implements Comparison {}
 
-        /** One is continued by the other. */
+        /** The other history contains this one, and this many more records. */
         record Behind(long byRecords) implements Comparison {}
 
         /**
-         * They differ.
+         * The histories conflict.
          *
-         * @param mine the first record that differs
-         * @param theirs what the other has in its place
-         * @param first false if an earlier record, no longer kept by both, may be the first that differs
+         * @param mine this history's first record that differs
+         * @param theirs the other history's record with the same number
+         * @param first false if they may already differ in an earlier record that one of them has discarded
          */
         record Diverged(HistoryRecord mine, HistoryRecord theirs, boolean first) implements Comparison {}
 
-        /** They can't be compared, because they have no kept record in common. */
+        /** The histories can't be compared, because their retained records don't overlap. */
         record Unknown(String why) implements Comparison {}
     }
 
@@ -43,13 +43,13 @@ public record History(HistoryHead head, List<HistoryRecord> records) {
         records = List.copyOf(records);
     }
 
-    /** The record of this number, if it is kept. */
+    /** Returns the record with this number, if it is still retained. */
     public Optional<HistoryRecord> record(long number) {
         long position = records.isEmpty() ? -1 : number - records.get(0).number();
         return position >= 0 && position < records.size() ? Optional.of(records.get((int) position)) : Optional.empty();
     }
 
-    /** Compares with another member's history; names the first record that differs. */
+    /** Compares this history with another member's. */
     public Comparison compare(History other) {
         if (head.equals(other.head)) {
             return new Comparison.Same();

@@ -9,9 +9,9 @@ import org.consort.Receipt;
  * @param number position in the history, 1 for the first
  * @param receipt position of the change in the log
  * @param decidedAt index of the entry that decided it
- * @param type its type
- * @param origin who submitted it
- * @param outcome what was decided
+ * @param type the change type
+ * @param origin the member that submitted it
+ * @param outcome whether it was committed
  * @param hash SHA-256 over the previous hash, the change, its results and its decision, in hexadecimal digits
  */
 public record HistoryRecord(

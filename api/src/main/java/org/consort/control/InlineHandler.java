@@ -3,11 +3,11 @@ package org.consort.control;
 import java.nio.ByteBuffer;
 
 /**
- * Executes changes that can't fail, in one step, at every member, when its own log entry is applied: no vote, no second
- * message, many thousands per second.
+ * Executes changes that can't fail, in a single step. Every member executes a change when it applies the log entry. There is no vote, so
+ * many thousands of changes per second are possible.
  *
- * <p>Called on the group's thread: must be deterministic and take microseconds. An exception is a bug of the handler: the
- * change stays in the history, and its submitter gets a failed result.
+ * <p>The handler is called on the group's thread. It must be deterministic and return within microseconds. An exception is a bug in the
+ * handler: the change stays in the history, and its submitter gets a failed result.
  */
 @FunctionalInterface
 public non-sealed interface InlineHandler extends Handler {

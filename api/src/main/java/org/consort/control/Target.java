@@ -4,10 +4,12 @@ import java.util.Arrays;
 import java.util.Set;
 import org.consort.Member;
 
-/** The members that execute a change. They are chosen from the view in which the log contains the change, the same at every member. */
+/**
+ * The members that execute a change. They are selected from the view in which the change is ordered, so all members select the same ones.
+ */
 public sealed interface Target {
 
-    /** Most names in a target. */
+    /** The maximum number of names in a target. */
     int NAME_COUNT_LIMIT = 256;
 
     /** Every member. */
@@ -47,7 +49,7 @@ public sealed interface Target {
     /**
      * The members whose properties meet a condition.
      *
-     * @param condition what they have to meet
+     * @param condition the condition
      */
     record Where(Condition condition) implements Target {
         @Override

@@ -1,10 +1,9 @@
 /**
- * Peer-to-peer control: every member has its own state, all of them together are the global state, and the group keeps one
- * linear history of changes to it. A change is executed at its targets, the group agrees on the results, and all members
- * commit it or roll it back.
+ * Peer-to-peer control: coordinated changes to the members' local state, similar to two-phase commit. The group keeps one linear history of
+ * all changes. A change is executed at its targets, the group agrees on the results, and all members commit it or roll it back.
  *
- * <p>Read {@link org.consort.control.Control} first. All types here may be used from any thread; handlers say on which
- * threads they are called.
+ * <p>Start with {@link org.consort.control.Control}. All types here may be used from any thread; handlers say on which threads they are
+ * called.
  */
 @Export
 @Version("0.1.0")

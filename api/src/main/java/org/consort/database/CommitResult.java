@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a transaction did.
+ * The result of a committed transaction.
  *
- * @param revision of all that it wrote
- * @param rows one for each {@code get} and {@code add}, in their order
+ * @param revision the revision of all its writes
+ * @param rows one element for each {@code get} and {@code add} step, in order
  */
 public record CommitResult(long revision, List<Optional<Row>> rows) {
 

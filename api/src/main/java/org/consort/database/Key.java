@@ -8,13 +8,13 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.consort.spi.Utf8;
 
-/** The key of a row: bytes. Keys are ordered by their unsigned bytes, and a key comes before all keys that begin with it. Immutable. */
+/** The key of a row, as a sequence of bytes. Keys are ordered lexicographically by their unsigned bytes. Immutable. */
 public final class Key implements Comparable<Key> {
 
     /** The longest key, in bytes. */
     public static final int LIMIT = 1024;
 
-    /** Before all keys: no row has it, but ranges may begin with it. */
+    /** The empty key, which sorts before all others. No row can have it, but a range can start with it. */
     public static final Key FIRST = new Key(new byte[0]);
 
     private final byte[] bytes;
@@ -28,7 +28,7 @@ public final class Key implements Comparable<Key> {
     }
 
     /**
-     * The key of a text: its UTF-8 bytes.
+     * Returns the key with the UTF-8 bytes of a string.
      *
      * @throws IllegalArgumentException if it is too long, or has an unpaired surrogate
      */
@@ -45,7 +45,7 @@ public final class Key implements Comparable<Key> {
         return new Key(bytes.clone());
     }
 
-    /** A key of a number: eight bytes, so that keys are ordered as the numbers are. */
+    /** Returns an 8-byte key for a number. These keys sort in numeric order. */
     public static Key of(long number) {
         return new Key(
                 ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array());
@@ -56,7 +56,7 @@ public final class Key implements Comparable<Key> {
         return bytes.clone();
     }
 
-    /** How many bytes. */
+    /** The length, in bytes. */
     public int length() {
         return bytes.length;
     }
@@ -66,7 +66,10 @@ public final class Key implements Comparable<Key> {
         buffer.put(bytes);
     }
 
-    /** The smallest key that is greater; this one if there is none, which takes {@value #LIMIT} bytes of {@code 0xff}. */
+    /**
+     * Returns the smallest key that is greater than this one. The greatest possible key, {@value #LIMIT} bytes of {@code 0xff}, returns
+     * itself.
+     */
     public Key next() {
         return bytes.length == LIMIT ? behind().orElse(this) : new Key(Arrays.copyOf(bytes, bytes.length + 1));
     }
@@ -98,7 +101,7 @@ public final class Key implements Comparable<Key> {
         return Arrays.hashCode(bytes);
     }
 
-    /** For a person: the text, or {@code 0x} and hexadecimal digits if it is not a text. */
+    /** Returns the key as text or, if it is not text, as {@code 0x} and hexadecimal digits. */
     @Override
     public String toString() {
         try {

@@ -5,8 +5,8 @@ import java.util.Optional;
 /**
  * A range of keys.
  *
- * @param from the first key that may be in it
- * @param to the first key after it; empty if it has no end
+ * @param from the lower bound, inclusive
+ * @param to the upper bound, exclusive; empty if there is none
  */
 public record KeyRange(Key from, Optional<Key> to) {
 
@@ -27,17 +27,17 @@ public record KeyRange(Key from, Optional<Key> to) {
         return new KeyRange(Key.FIRST, Optional.empty());
     }
 
-    /** The keys from the first one on, up to the second, which is not in it. */
+    /** The keys from {@code from} (inclusive) to {@code to} (exclusive). */
     public static KeyRange of(Key from, Key to) {
         return new KeyRange(from, Optional.of(to));
     }
 
-    /** The same for texts. */
+    /** Like {@link #of(Key, Key)}, with strings as keys. */
     public static KeyRange of(String from, String to) {
         return of(Key.of(from), Key.of(to));
     }
 
-    /** The keys from this one on. */
+    /** All keys that are greater than or equal to this one. */
     public static KeyRange from(Key from) {
         return new KeyRange(from, Optional.empty());
     }
@@ -52,7 +52,7 @@ public record KeyRange(Key from, Optional<Key> to) {
         return new KeyRange(prefix, prefix.behind());
     }
 
-    /** The same for a text. */
+    /** The keys that begin with this string. */
     public static KeyRange prefix(String prefix) {
         return prefix(Key.of(prefix));
     }
@@ -62,7 +62,7 @@ public record KeyRange(Key from, Optional<Key> to) {
         return from.compareTo(key) <= 0 && to.map(end -> key.compareTo(end) < 0).orElse(true);
     }
 
-    /** For a person. */
+    /** A human-readable description of the range. */
     @Override
     public String toString() {
         return "[" + (from.length() == 0 ? "" : from) + ", "

@@ -3,11 +3,11 @@ package org.consort.database;
 import org.consort.Receipt;
 
 /**
- * The proof that a lock was granted. Its token is a fencing token: of two owners that exclude each other, the later one has
- * the greater token. So a resource outside the group can refuse any request whose token is smaller than one that it has
- * seen. The database itself refuses writes under a grant that is no longer held.
+ * A lock that was granted. It contains a fencing token: of two conflicting locks, the later one has the greater token. A resource outside
+ * the group can therefore reject any request with a smaller token than one that it has seen. The database itself rejects writes under a
+ * lock that is no longer held.
  *
- * @param lock names the request: the index of its entry
- * @param token where it was granted
+ * @param lock the lock's ID, which is the log index of the request
+ * @param token the fencing token, which is the log position at which the lock was granted
  */
 public record LockHandle(long lock, Receipt token) {}

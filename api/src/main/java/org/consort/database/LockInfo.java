@@ -8,7 +8,7 @@ import org.consort.Receipt;
 /**
  * A lock that is held or waited for.
  *
- * @param lock identifies it: the index of the request's entry
+ * @param lock the lock's ID, which is the log index of the request
  * @param owner locks of the same owner have the same number
  * @param member the member that holds it or waits for it
  * @param token its fencing token; empty while it waits

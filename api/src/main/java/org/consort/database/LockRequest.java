@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request for locks: all of them are granted at once, or none. Immutable.
+ * A request for one or more locks, which are granted all at once or not at all. Immutable.
  *
- * <p>Requests that exclude each other are granted in the order of the log. A request by an owner that holds nothing can't be
- * part of a deadlock; one that is {@link #sameOwnerAs} other locks can.
+ * <p>Conflicting requests are granted in log order. A request can be part of a deadlock only if its owner already holds other locks; see
+ * {@link #sameOwnerAs}.
  *
- * @param scopes what is to be locked; 1 to {@value #SCOPES}
- * @param lease how long it is held at most, from its log position on, unless renewed; empty: until it is released, or the
+ * @param scopes what to lock; 1 to {@value #SCOPES} scopes
+ * @param lease the maximum time for which the lock is held, unless it is renewed. If empty, the lock is held until it is released or the
  *     member leaves
- * @param timeout the timeout while it waits; zero: it does not wait; empty: no timeout
+ * @param timeout the maximum time to wait for the lock. Zero means not to wait, and empty means to wait indefinitely
  * @param with a lock that the same owner already holds; empty for a new owner
  */
 public record LockRequest(
@@ -27,11 +27,11 @@ public record LockRequest(
     public static final Duration LONGEST = Duration.ofDays(3650);
 
     /**
-     * What is locked.
+     * A range of keys to lock.
      *
-     * @param table its table
-     * @param range its keys, whether rows exist or not
-     * @param exclusive false if others may also lock it, not exclusively; in either case nobody else can write there
+     * @param table the table's name
+     * @param range the keys, whether or not their rows exist
+     * @param exclusive false for a shared lock, which others may hold at the same time. Both kinds block the writes of others
      */
     public record Scope(String table, KeyRange range, boolean exclusive) {}
 
@@ -74,24 +74,24 @@ public record LockRequest(
         return new LockRequest(new Scope(table, range, false));
     }
 
-    /** The same with the scopes of another. */
+    /** Returns a copy that also locks the scopes of another request. */
     public LockRequest and(LockRequest other) {
         List<Scope> all = new ArrayList<>(scopes);
         all.addAll(other.scopes);
         return new LockRequest(all, lease, timeout, with);
     }
 
-    /** The same with a lease. */
+    /** Returns a copy with a lease. */
     public LockRequest lease(Duration time) {
         return new LockRequest(scopes, Optional.of(time), timeout, with);
     }
 
-    /** The same with a timeout. */
+    /** Returns a copy with a timeout. */
     public LockRequest timeout(Duration time) {
         return new LockRequest(scopes, lease, Optional.of(time), with);
     }
 
-    /** The same for the owner of a lock that is held. */
+    /** Returns a copy that belongs to the owner of a lock that is already held. */
     public LockRequest sameOwnerAs(LockHandle grant) {
         return new LockRequest(scopes, lease, timeout, Optional.of(grant));
     }

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param key its key
  * @param value its value; read-only
- * @param revision of the write that gave it this value
+ * @param revision the revision of the write that set this value
  */
 public record Row(Key key, ByteBuffer value, long revision) {
 
@@ -23,13 +23,13 @@ public record Row(Key key, ByteBuffer value, long revision) {
         return value.asReadOnlyBuffer();
     }
 
-    /** The value as a text in UTF-8. */
+    /** The value, decoded as UTF-8. */
     public String text() {
         return StandardCharsets.UTF_8.decode(value()).toString();
     }
 
     /**
-     * The value as a number, as {@link Transaction.Builder#add} keeps it: eight bytes, big-endian.
+     * The value as a number, in the format of {@link Transaction.Builder#add}: eight bytes, big-endian.
      *
      * @throws IllegalStateException if it does not have eight bytes
      */
@@ -40,7 +40,7 @@ public record Row(Key key, ByteBuffer value, long revision) {
         return value().getLong();
     }
 
-    /** For a person. */
+    /** A human-readable description of the row. */
     @Override
     public String toString() {
         return key + "@" + revision + "[" + value.remaining() + " bytes]";

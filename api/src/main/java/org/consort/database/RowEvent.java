@@ -3,15 +3,15 @@ package org.consort.database;
 import java.util.Optional;
 
 /**
- * What happened to a row.
+ * A change to a row.
  *
- * @param key its key
- * @param kind what happened
- * @param row the new row; empty if it is gone
+ * @param key the row's key
+ * @param kind the kind of change
+ * @param row the new row; empty if the row was deleted or has expired
  */
 public record RowEvent(Key key, Kind kind, Optional<Row> row) {
 
-    /** What happens to rows. */
+    /** The kind of change. */
     public enum Kind {
         /** It was created, or has a new value. */
         PUT,

@@ -1,17 +1,17 @@
 package org.consort.database;
 
 /**
- * A table as it is at this member.
+ * Information about a table at this member.
  *
- * @param name its name
- * @param revision at which it was created
- * @param rows how many it has
- * @param bytes what counts for the quota: keys, values, and {@link #ROW_BYTES} for each row
- * @param quotaBytes how many bytes it may have
+ * @param name the table's name
+ * @param revision the revision at which it was created
+ * @param rows the number of rows
+ * @param bytes the size that counts towards the quota: keys, values, and {@link #ROW_BYTES} for each row
+ * @param quotaBytes the maximum size
  */
 public record TableInfo(String name, long revision, long rows, long bytes, long quotaBytes) {
 
-    /** What a row counts besides its key and its value. */
+    /** The overhead that each row adds to the size of its table, in bytes. */
     public static final int ROW_BYTES = 64;
 
     /** The default quota of a table: 1 GiB. */

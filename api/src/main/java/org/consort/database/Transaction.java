@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A transaction whose reads and writes are known before it begins. It is one log entry, and every member executes it
- * completely or not at all. Its steps run in order, and each sees what the previous steps have written. If the condition of
- * a step does not hold, the whole transaction is refused. Immutable.
+ * A transaction whose reads and writes are known before it begins. It is one log entry, and every member executes it completely or not at
+ * all. Its steps run in order, and each sees what the previous steps have written. If the condition of a step does not hold, the whole
+ * transaction is refused. Immutable.
  *
- * @param steps what it does, 1 to {@value #STEPS}
- * @param lock the lock under which it writes; without one, it writes only what nobody has locked
+ * @param steps the steps, 1 to {@value #STEPS}
+ * @param lock the lock under which it writes; without one, it can write only keys that are not locked
  * @param unlocks whether the transaction also releases the lock, if it is executed
  */
 public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock, boolean unlocks) {
@@ -63,7 +63,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
                 : Key.LIMIT / 16;
     }
 
-    /** Collects steps. For one thread. */
+    /** Builds a transaction step by step. Not thread-safe. */
     public static final class Builder {
 
         private final List<TransactionStep> steps = new ArrayList<>();
@@ -87,7 +87,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(new TransactionStep.IfValue(table, checked(key), checked(value)));
         }
 
-        /** Continues only if nothing in the range was written after this revision, and the history still reaches back to it. */
+        /** Continues only if nothing in the range was written after this revision, and the revision has not been compacted. */
         public Builder ifUnchanged(String table, KeyRange range, long since) {
             return add(new TransactionStep.IfUnchanged(table, range, checked(since)));
         }
@@ -102,8 +102,8 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * Writes a row that is deleted when its time to live expires: never earlier, as far as the oldest member's clock is
-         * right, and some tenths of a second later.
+         * Writes a row that is deleted when its time to live expires. The oldest member's clock measures the time, and the deletion may be
+         * a few tenths of a second late.
          *
          * @throws IllegalArgumentException if the key is empty, the value too large, or the time not from 1 ms to
          *     {@link LockRequest#LONGEST}
@@ -121,22 +121,25 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(new TransactionStep.Delete(table, checked(key)));
         }
 
-        /** Deletes the rows of a range: at most {@value Transaction#RANGE_ROWS}; more are refused. */
+        /** Deletes the rows of a range. The transaction fails if there are more than {@value Transaction#RANGE_ROWS}. */
         public Builder delete(String table, KeyRange range) {
             return add(new TransactionStep.DeleteRange(table, range));
         }
 
-        /** Adds to the number that a row holds, 0 if the row does not exist; see {@link Row#number}. Its row is among the {@link CommitResult#rows}. */
+        /**
+         * Adds to the number in a row; see {@link Row#number}. A missing row counts as 0. The new row is returned in
+         * {@link CommitResult#rows}.
+         */
         public Builder add(String table, Key key, long delta) {
             return add(table, key, delta, Long.MIN_VALUE);
         }
 
-        /** The same; continues only if the sum is not less than {@code least}, and does not overflow. */
+        /** Like {@link #add(String, Key, long)}, but continues only if the sum is at least {@code least} and does not overflow. */
         public Builder add(String table, Key key, long delta, long least) {
             return add(new TransactionStep.Add(table, checked(key), delta, least));
         }
 
-        /** Reads a row as it is after the previous steps; it is among the {@link CommitResult#rows}. */
+        /** Reads a row as it is after the previous steps. The row is returned in {@link CommitResult#rows}. */
         public Builder get(String table, Key key) {
             return add(new TransactionStep.Get(table, checked(key)));
         }
@@ -154,7 +157,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /**
-         * The transaction.
+         * Builds the transaction.
          *
          * @throws IllegalArgumentException if there is no step, or too many, or too many bytes
          */
@@ -162,7 +165,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return new Transaction(steps, lock, unlocks);
         }
 
-        /** Whether there is any step. */
+        /** True if no step has been added. */
         public boolean isEmpty() {
             return steps.isEmpty();
         }

@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One step of a {@link Transaction}. Made by its builder, which checks it. */
+/** One step of a {@link Transaction}. Use {@link Transaction#builder} to create and validate steps. */
 public sealed interface TransactionStep {
 
-    /** Its table. */
+    /** The name of the table. */
     String table();
 
     /** Continues only if the row has this revision; 0 if the row must not exist. */

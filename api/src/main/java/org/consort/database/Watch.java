@@ -3,8 +3,8 @@ package org.consort.database;
 import org.consort.spi.model.WatchCursor;
 
 /**
- * What is watched, and up to which revision its listener has been notified. The listener gets each event once, even if the
- * member rejoins or the model's bundle is updated. Each watch is for one registration.
+ * A range of keys to watch, and the progress of its listener. The listener gets each event once, even if the member rejoins or the model's
+ * bundle is updated. A watch can be registered only once.
  */
 public final class Watch extends WatchCursor.Owner {
 
@@ -23,8 +23,7 @@ public final class Watch extends WatchCursor.Owner {
     }
 
     /**
-     * Watches from a revision on, including that revision. To continue after a reading at revision <i>r</i>, watch from
-     * <i>r</i> + 1.
+     * Watches from a revision, inclusive. To continue after a snapshot at revision <i>r</i>, watch from <i>r</i> + 1.
      *
      * @throws IllegalArgumentException if it is less than 1
      */
@@ -35,12 +34,12 @@ public final class Watch extends WatchCursor.Owner {
         return new Watch(table, range, revision - 1);
     }
 
-    /** Its table. */
+    /** The name of the table. */
     public String table() {
         return table;
     }
 
-    /** Its keys. */
+    /** The watched keys. */
     public KeyRange range() {
         return range;
     }

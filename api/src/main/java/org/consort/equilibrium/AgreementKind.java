@@ -7,6 +7,6 @@ package org.consort.equilibrium;
  */
 public sealed interface AgreementKind<T> permits MaxMap, Midpoint, Average, CustomKind {
 
-    /** The maximum difference between members' values in the end; 0 if they are equal. */
+    /** The maximum difference between the members' values once they have converged; 0 if they must be equal. */
     double epsilon();
 }

@@ -1,11 +1,11 @@
 package org.consort.equilibrium;
 
 /**
- * A number to which members move by a user's function, which is registered with {@link Equilibrium#register}. A member without that function
- * proposes nothing and follows the others.
+ * An agreement on a number that converges by a custom {@link MoveFunction}, which is registered with {@link Equilibrium#register}. A member
+ * without that function proposes nothing and follows the others.
  *
  * @param function the function's name
- * @param epsilon the maximum difference between members' values in the end
+ * @param epsilon the maximum difference between members' values once they have converged
  */
 public record CustomKind(String function, double epsilon) implements AgreementKind<Double> {
 

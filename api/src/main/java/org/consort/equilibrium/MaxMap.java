@@ -3,15 +3,15 @@ package org.consort.equilibrium;
 import java.util.Map;
 
 /**
- * The join of everything that was proposed: names with numbers, of which the greatest stays (lattice agreement, Faleiro et al. 2012). A set is a map
- * whose numbers are all 1. Other uses are high-water marks, version vectors, and counters of which each member raises its own.
+ * A map that keeps the greatest number proposed for each name (lattice agreement, Faleiro et al. 2012). A set is a map whose numbers are
+ * all 1. Other uses are high-water marks, version vectors, and counters with one entry per member.
  *
- * <p>The values that members see form a chain: of any two, at any members and times, one contains the other. In the end the value contains every
- * proposal of every live member.
+ * <p>The values that members see form a chain: of any two values, at any members and times, one contains the other. Eventually, the value
+ * contains every proposal of every live member.
  */
 public record MaxMap() implements AgreementKind<Map<String, Long>> {
 
-    /** Maximum size of a value to which more can be added: for each name its length in UTF-8 and 2 bytes, and 8 bytes for its number. */
+    /** The maximum size of a map, in bytes. Each entry takes the UTF-8 length of its name plus 10 bytes. */
     public static final int VALUE_BYTES = 1 << 16;
 
     @Override

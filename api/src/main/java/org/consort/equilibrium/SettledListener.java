@@ -3,8 +3,8 @@ package org.consort.equilibrium;
 import org.consort.Receipt;
 
 /**
- * Is notified when an agreement settles, and when that is revoked. Both happen at the same position of the log at every member. Called on the group's
- * callback thread.
+ * Receives a call when an agreement settles, and when it is no longer settled. Both happen at the same position of the log at every member.
+ * Called on the group's callback thread.
  */
 @FunctionalInterface
 public interface SettledListener<T> {

@@ -1,9 +1,9 @@
 /**
- * Equilibrium agreement: members exchange their values outside the log until they agree, and then record in the log that they do. For values that
- * change often and are agreed on rarely.
+ * Equilibrium agreement: members exchange their values outside the log until they agree, and then record the agreement in the log. Use it
+ * for values that change often but rarely need to be final.
  *
- * <p>Read {@link org.consort.equilibrium.Equilibrium} first, then {@link org.consort.equilibrium.AgreementKind}. Listeners are called on the group's callback
- * thread, and a {@link org.consort.equilibrium.MoveFunction} on the group's thread.
+ * <p>Start with {@link org.consort.equilibrium.Equilibrium}, then {@link org.consort.equilibrium.AgreementKind}. Listeners are called on
+ * the group's callback thread, and a {@link org.consort.equilibrium.MoveFunction} on the group's thread.
  */
 @Export
 @Version("0.1.0")

@@ -3,7 +3,7 @@ package org.consort.memory;
 /**
  * The result of passing a barrier.
  *
- * @param index of the entry that let all parties pass, the same for all of them
+ * @param index the index of the entry that opened the barrier; the same for all parties
  * @param arrival the position of this party in the order of arrival, from 0
  */
 public record BarrierResult(long index, int arrival) {

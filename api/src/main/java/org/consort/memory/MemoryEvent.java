@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Bytes that an entry has written, as far as they are in the range that is watched.
+ * The bytes that an entry has written within the watched range.
  *
- * @param offset in the region
- * @param bytes read-only
+ * @param offset the offset in the region
+ * @param bytes the new bytes; read-only
  */
 public record MemoryEvent(long offset, ByteBuffer bytes) {
 
@@ -17,7 +17,7 @@ public record MemoryEvent(long offset, ByteBuffer bytes) {
         return bytes.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** For a person. */
+    /** A short description, without the bytes. */
     @Override
     public String toString() {
         return bytes.remaining() + " bytes at " + offset;

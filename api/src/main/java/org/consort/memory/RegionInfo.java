@@ -1,12 +1,12 @@
 package org.consort.memory;
 
 /**
- * A region as it is at this member.
+ * Information about a region at this member.
  *
- * @param name its name
- * @param index of the entry that created it
+ * @param name the region's name
+ * @param index the index of the entry that created it
  * @param sizeBytes its size
- * @param takenBytes the memory that it takes at this member; parts that were never written take none
+ * @param takenBytes the memory allocated for it at this member; none is allocated for parts that were never written
  */
 public record RegionInfo(String name, long index, long sizeBytes, long takenBytes) {
 

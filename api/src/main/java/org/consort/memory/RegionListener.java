@@ -2,23 +2,24 @@ package org.consort.memory;
 
 import java.util.List;
 
-/** Is notified of writes to the range of a {@link RegionWatch}, in the order of the log. Called on the group's callback thread. */
+/** Receives the writes to the range of a {@link RegionWatch}, in log order. Called on the group's callback thread. */
 public interface RegionListener {
 
     /**
-     * One entry has written to the range: all its changes there, in one call.
+     * Reports all changes that one entry has made in the range.
      *
-     * @param index of the entry; greater than that of the previous call
-     * @param changes in the order of the entry; where two overlap, the later one counts
+     * @param index the index of the entry; greater than that of the previous call
+     * @param changes the changes in the entry's order; where two overlap, the later one applies
      */
     void changed(long index, List<MemoryEvent> changes);
 
     /**
-     * The listener was too slow, or this node was out of the group: writes after one index, up to and including another, are
-     * not reported. The watch continues after them. Reading the range now shows at least all of these writes.
+     * Reports that the listener missed the writes after index {@code after}, up to and including {@code to}. This happens if the listener
+     * is too slow, or if this node was out of the group. The watch continues after them. Reading the range now shows at least all of these
+     * writes.
      *
-     * @param after the last index up to which the listener was notified of everything; may be {@code to} or
-     *     greater if this node has adopted the state of another part of the group
+     * @param after the last index up to which the listener was notified of everything; may be {@code to} or greater if this node has
+     *     adopted the state of another part of the group
      * @param to the last index that is not reported
      */
     void compacted(long after, long to);

@@ -3,8 +3,8 @@ package org.consort.memory;
 import org.consort.spi.model.WatchCursor;
 
 /**
- * What is watched, and up to which index its listener has been notified. It stays valid when the member rejoins or the
- * model's bundle is updated. Each watch is for one registration.
+ * A range of bytes to watch, and the progress of its listener. It stays valid when the member rejoins or the model's bundle is updated. A
+ * watch can be registered only once.
  */
 public final class RegionWatch extends WatchCursor.Owner {
 
@@ -37,17 +37,17 @@ public final class RegionWatch extends WatchCursor.Owner {
         return new RegionWatch(region, offset, length);
     }
 
-    /** Its region. */
+    /** The name of the region. */
     public String region() {
         return region;
     }
 
-    /** The first byte. */
+    /** The offset of the first byte. */
     public long offset() {
         return offset;
     }
 
-    /** How many bytes; {@link Long#MAX_VALUE} for all from the first on. */
+    /** The length in bytes; {@link Long#MAX_VALUE} for the rest of the region. */
     public long length() {
         return length;
     }

@@ -4,21 +4,21 @@ import java.time.Duration;
 import org.consort.Receipt;
 
 /**
- * How old the data of a read may be. If this member's data may be older, the read waits until it is fresh enough: the member
- * asks the group, which needs no log entry.
+ * The maximum staleness that a read accepts. If this member's replica may be older, the read first synchronizes with the group. That needs
+ * no log entry.
  */
 public sealed interface StalenessBound {
 
     /** Maximum age: one day. */
     Duration LONGEST = Duration.ofDays(1);
 
-    /** At least everything up to an entry, for example one that another member has named. */
+    /** Requires the replica to contain an entry, for example one whose receipt came from another member. */
     record Seen(Receipt receipt) implements StalenessBound {}
 
     /**
-     * Everything that was acknowledged anywhere until this long ago, by the session's clock.
+     * Requires the replica to contain everything that was acknowledged more than {@code age} ago, by the session's clock.
      *
-     * @param age not negative
+     * @param age the maximum age; not negative
      */
     record Age(Duration age) implements StalenessBound {
         /**
@@ -34,10 +34,10 @@ public sealed interface StalenessBound {
     }
 
     /**
-     * Everything that was acknowledged anywhere when this member was this many entries behind its current position. This
-     * measures time in the log: a member that receives nothing does not get older by this measure.
+     * Requires that this member has applied at most {@code entries} entries since it last synchronized with the group. A member that
+     * receives no entries does not become stale by this measure.
      *
-     * @param entries of the log, of other models too
+     * @param entries the number of log entries, including those of other models
      */
     record Behind(long entries) implements StalenessBound {
         /**
@@ -52,13 +52,13 @@ public sealed interface StalenessBound {
         }
     }
 
-    /** Everything up to this entry, including it. */
+    /** Requires the replica to contain this entry. */
     static StalenessBound seen(Receipt receipt) {
         return new Seen(receipt);
     }
 
     /**
-     * No older than this.
+     * Requires the replica to be no older than this.
      *
      * @throws IllegalArgumentException if it is negative, or longer than {@link #LONGEST}
      */
@@ -67,7 +67,7 @@ public sealed interface StalenessBound {
     }
 
     /**
-     * Asks the group again when this member has applied this many entries since it was last known to have everything.
+     * Requires that this member has applied at most this many entries since it last synchronized with the group.
      *
      * @throws IllegalArgumentException if it is negative
      */

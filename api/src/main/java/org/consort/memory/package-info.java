@@ -3,7 +3,7 @@
  * for each access. The terms are those of {@link java.lang.invoke.VarHandle}: plain, acquire and release, volatile,
  * compare-and-set and so on.
  *
- * <p>Read {@link org.consort.memory.Memory} first, then {@link org.consort.memory.Session}. Callbacks run on the group's
+ * <p>Start with {@link org.consort.memory.Memory}, then {@link org.consort.memory.Session}. Callbacks run on the group's
  * callback thread.
  */
 @Export

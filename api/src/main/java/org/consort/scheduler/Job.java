@@ -9,12 +9,13 @@ import org.consort.MemberId;
  * A job and its state in the group.
  *
  * @param spec the job as it was submitted
- * @param place its position in the queue: the index of its entry in the log. It also distinguishes the job from a later one with the same id
+ * @param place its position in the queue: the index of its entry in the log. It also distinguishes the job from a later one with the same
+ *     id
  * @param state its state
  * @param attempt the last attempt; empty if it was never started
  * @param submitted time of the submission, by the clock of the member that accepted it
- * @param ended time when it finished, by the clock of the member that recorded it; empty before
- * @param exitCode exit code of its command; empty if that was killed or has not ended
+ * @param ended time when it finished, by the clock of the member that recorded it; empty until then
+ * @param exitCode exit code of its command; empty if the command was killed or has not ended
  * @param why why it is in this state, as a message for operators; may be empty
  */
 public record Job(
@@ -29,7 +30,7 @@ public record Job(
 
     /** The state of a job. */
     public enum State {
-        /** Waits for a free slot, for a member that may run it, or for the jobs before it. */
+        /** Waits for a free slot, for a member that may run it, or for the jobs that it depends on. */
         QUEUED,
         /** A member runs it. */
         RUNNING,
@@ -39,9 +40,9 @@ public record Job(
         FAILED,
         /** It was cancelled. */
         CANCELLED,
-        /** Its member left the group while it ran, and it may not be started again: nobody knows how far it got. */
+        /** Its member left the group while it ran, and it may not be started again. Its progress is unknown. */
         LOST,
-        /** It never ran, because a job before it did not succeed. */
+        /** It never ran, because a job that it depends on did not succeed. */
         SKIPPED;
 
         /** Whether the state is final. */
@@ -55,10 +56,10 @@ public record Job(
      *
      * @param number 1 for the first
      * @param member the member that runs it, or ran it
-     * @param token a fencing token: the index of the entry that assigned the job to the member, greater than that of any attempt before. The command
-     *     finds it in {@code CONSORT_TOKEN}
+     * @param token a fencing token: the index of the entry that assigned the job to the member, greater than that of any earlier attempt.
+     *     The command gets it in the environment variable {@code CONSORT_TOKEN}
      * @param started time of its start, by the clock of that member
-     * @param cancelled whether it was requested to end
+     * @param cancelled whether its cancellation was requested
      */
     public record Attempt(int number, MemberId member, long token, Instant started, boolean cancelled) {}
 

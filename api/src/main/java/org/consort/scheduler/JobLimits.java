@@ -19,7 +19,7 @@ public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long me
     /** The most output that can be kept: 512 KiB. */
     public static final int OUTPUT_MOST = 512 << 10;
 
-    /** Only the default limit of the output. */
+    /** No limits, except the default limit on the output. */
     public static final JobLimits NONE = new JobLimits(Optional.empty(), Optional.empty(), 0, OUTPUT_BYTES);
 
     /**
@@ -36,22 +36,22 @@ public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long me
                 outputBytes + " bytes of output: 0 to " + OUTPUT_MOST + " can be kept");
     }
 
-    /** The same with a time limit. */
+    /** Returns a copy with a time limit. */
     public JobLimits time(Duration most) {
         return new JobLimits(Optional.of(most), cpu, memoryBytes, outputBytes);
     }
 
-    /** The same with a limit of processor time. */
+    /** Returns a copy with a limit on processor time. */
     public JobLimits cpu(Duration most) {
         return new JobLimits(time, Optional.of(most), memoryBytes, outputBytes);
     }
 
-    /** The same with a limit of memory. */
+    /** Returns a copy with a memory limit. */
     public JobLimits memory(long bytes) {
         return new JobLimits(time, cpu, bytes, outputBytes);
     }
 
-    /** The same with another limit of the output. */
+    /** Returns a copy with another output limit. */
     public JobLimits output(int bytes) {
         return new JobLimits(time, cpu, memoryBytes, bytes);
     }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
  * What a job has written to its standard output and standard error, together and in order.
  *
  * @param tail the last bytes, as many as its {@link JobLimits} allow; read-only
- * @param total how many bytes it has written in all
+ * @param total how many bytes it has written in total
  */
 public record JobOutput(ByteBuffer tail, long total) {
 
@@ -22,7 +22,7 @@ public record JobOutput(ByteBuffer tail, long total) {
         return tail.asReadOnlyBuffer();
     }
 
-    /** The bytes as text in UTF-8. */
+    /** The bytes, decoded as UTF-8. */
     public String text() {
         return StandardCharsets.UTF_8.decode(tail()).toString();
     }

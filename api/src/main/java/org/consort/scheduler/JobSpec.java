@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
  * @param limits the resources that it may use
  * @param target the members that may run it
  * @param after ids of jobs that must succeed before it starts; if one does not, this job is skipped
- * @param attempts how often it may be started in all, if members leave the group while they run it. With 1 it runs at most once
+ * @param attempts the maximum number of starts. A job is started again only if its member leaves the group while running it. With 1, it
+ *     runs at most once
  */
 public record JobSpec(
         String id,
@@ -82,44 +83,47 @@ public record JobSpec(
                 1);
     }
 
-    /** The same for a command line that {@code /bin/sh} executes. */
+    /** Like {@link #of}, for a command line that {@code /bin/sh} executes. */
     public static JobSpec shell(String line) {
         return of("/bin/sh", "-c", line);
     }
 
-    /** The same with this id. */
+    /** Returns a copy with this id. */
     public JobSpec id(String chosen) {
         return new JobSpec(chosen, command, directory, environment, limits, target, after, attempts);
     }
 
-    /** The same in this directory. */
+    /** Returns a copy with this working directory. */
     public JobSpec directory(String path) {
         return new JobSpec(id, command, Optional.of(path), environment, limits, target, after, attempts);
     }
 
-    /** The same with one more variable of the environment. */
+    /** Returns a copy with one more environment variable. */
     public JobSpec environment(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(environment);
         more.put(name, value);
         return new JobSpec(id, command, directory, more, limits, target, after, attempts);
     }
 
-    /** The same with these limits. */
+    /** Returns a copy with these limits. */
     public JobSpec limits(JobLimits set) {
         return new JobSpec(id, command, directory, environment, set, target, after, attempts);
     }
 
-    /** The same, but only at these members. */
+    /** Returns a copy that runs only at these members. */
     public JobSpec at(JobTarget members) {
         return new JobSpec(id, command, directory, environment, limits, members, after, attempts);
     }
 
-    /** The same after these jobs, which must exist when this one is submitted. */
+    /** Returns a copy that starts only after these jobs have succeeded. They must exist when this job is submitted. */
     public JobSpec after(String... ids) {
         return new JobSpec(id, command, directory, environment, limits, target, List.of(ids), attempts);
     }
 
-    /** The same with this number of attempts: for a command that can safely be run again after its member has left in the middle of it. */
+    /**
+     * Returns a copy with this maximum number of attempts. Use more than 1 only for a command that is safe to run again after an
+     * interruption.
+     */
     public JobSpec attempts(int most) {
         return new JobSpec(id, command, directory, environment, limits, target, after, most);
     }

@@ -1,7 +1,7 @@
 /**
  * A job scheduler that survives crashes of its members: commands are submitted at any member, run at one, and the result of each is recorded once.
  *
- * <p>Read {@link org.consort.scheduler.Scheduler} first. All types in this package may be used from any thread.
+ * <p>Start with {@link org.consort.scheduler.Scheduler}. All types in this package may be used from any thread.
  */
 @Export
 @Version("0.1.0")

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** An object that can save what has changed. With hot standby, the other members then get the changes instead of the whole state. */
+/**
+ * A replicated object that can save its changes incrementally. With hot standby, the other members then get the changes instead of the
+ * whole state.
+ */
 public interface Incremental extends Replicated {
 
     /**

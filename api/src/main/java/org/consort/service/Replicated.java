@@ -13,7 +13,7 @@ public interface Replicated {
     int MAX_STATE_BYTES = 32 << 20;
 
     /**
-     * Writes everything that later calls depend on. Also called from time to time while the service runs.
+     * Writes everything that later calls depend on. Also called periodically while the service runs.
      *
      * @throws IOException if the stream accepts no more bytes: the state is too large
      */

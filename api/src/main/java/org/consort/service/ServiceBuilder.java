@@ -7,7 +7,7 @@ import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * Configures an object that is to replicate a service, and registers it with {@link #active}, {@link #hotStandby} or {@link #using}.
+ * Configures this node's replica of a service, and registers it with {@link #active}, {@link #hotStandby} or {@link #using}.
  *
  * @param <T> the interface
  */
@@ -29,14 +29,14 @@ public final class ServiceBuilder<T> {
         this.object = object;
     }
 
-    /** The object keeps no state between calls. */
+    /** Declares that the object keeps no state between calls. */
     public ServiceBuilder<T> stateless() {
         stateless = true;
         return this;
     }
 
     /**
-     * A member whose results differ from the majority's leaves the group and rejoins with the state of the others. By default such differences are
+     * Ejects a member whose results differ from the majority's. It then rejoins with the state of the others. By default, mismatches are
      * only counted.
      */
     public ServiceBuilder<T> ejectOnMismatch() {
@@ -45,8 +45,8 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Uses another encoding for arguments and results than {@link Services#encoding}. It must be the same at all members that replicate the service, and
-     * at its callers.
+     * Sets the encoding of arguments and results, instead of {@link Services#encoding}. All replicas and callers of the service must use
+     * the same encoding.
      */
     public ServiceBuilder<T> encodedBy(ValueEncoding with) {
         encoding = Optional.of(with);
@@ -54,10 +54,11 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Describes this node's object to all members, see {@link ServiceInfo.Replica#properties}. To change the properties of a registered object,
-     * register it again with others. It serves on, and the first registration has no effect any more.
+     * Sets the properties of this replica, which all members see in {@link ServiceInfo.Replica#properties}. To change them later, register
+     * the same object again. It keeps serving, and the new registration replaces the old one.
      *
-     * @param with at most 32 KiB. The values are texts, numbers, booleans, characters, or arrays or collections of these; others are left out
+     * @param with at most 32 KiB. Values must be strings, numbers, booleans, characters, or arrays or collections of these; other values
+     *     are ignored
      */
     public ServiceBuilder<T> properties(Map<String, Object> with) {
         properties = with;
@@ -65,7 +66,7 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Every object executes every call, in the order of the log. For deterministic objects.
+     * Registers the object with active replication: every replica executes every call, in log order. The object must be deterministic.
      *
      * @throws IllegalArgumentException see {@link Services#register}
      */
@@ -74,7 +75,8 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * One object executes the calls and the others follow its state. When it is gone, another one takes over. For all objects.
+     * Registers the object with hot standby: one replica executes the calls, and the others receive its state. If it fails, another one
+     * takes over. The object need not be deterministic.
      *
      * @throws IllegalArgumentException see {@link Services#register}
      */
@@ -82,13 +84,16 @@ public final class ServiceBuilder<T> {
         return using(ServiceSpec.HOT_STANDBY);
     }
 
-    /** Replicates the object with the algorithm of this name. */
+    /** Registers the object with the replication algorithm of this name. */
     public Registration using(String algorithm) {
         return services.register(
                 new ServiceSpec<>(type, name, object, algorithm, stateless, onMismatch, encoding, properties));
     }
 
-    /** Replicates the object with this algorithm, which remains installed at this node. */
+    /**
+     * Installs a replication algorithm at this node, and registers the object with it. The algorithm stays installed after the registration
+     * is closed.
+     */
     public Registration using(ReplicationAlgorithm algorithm) {
         services.install(algorithm);
         return using(algorithm.name());

@@ -5,12 +5,12 @@ import java.util.Map;
 import org.consort.MemberId;
 
 /**
- * A service as this member knows it.
+ * Information about a service at this member.
  *
  * @param name its name
  * @param algorithm name of its data replication algorithm
  * @param interfaces names of its interfaces
- * @param generation the index at which it was founded; changes if its state was lost and it was founded anew
+ * @param generation the index at which it was founded; changes if its state was lost and it was founded again
  * @param replicas the members that replicate it, longest-serving first
  * @param calls number of calls that this member has seen
  * @param mismatches how often a member's results differed from the majority's, as far as this member has seen
@@ -28,9 +28,9 @@ public record ServiceInfo(
 
     /** The role of a member for a service. */
     public enum Role {
-        /** Its object serves. */
+        /** Its object serves calls. */
         READY,
-        /** It has the state, but no object at present. */
+        /** It has the state, but no object is registered. */
         DORMANT,
         /** It is fetching the state from another member. */
         FETCHING
@@ -41,7 +41,7 @@ public record ServiceInfo(
      *
      * @param member the member
      * @param role its role
-     * @param properties those with which its object was registered; empty if it has none
+     * @param properties the properties with which its object was registered; empty if it has none
      */
     public record Replica(MemberId member, Role role, Map<String, Object> properties) {
 

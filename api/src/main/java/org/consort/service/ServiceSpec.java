@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * An object that is to replicate a service, with its configuration.
+ * The object and the configuration of this node's replica of a service.
  *
  * @param type the interface that callers see
  * @param name the service's name in the group
@@ -14,8 +14,8 @@ import org.consort.spi.replication.ValueEncoding;
  * @param algorithm name of the data replication algorithm
  * @param stateless whether it keeps no state between calls
  * @param onMismatch what happens to a member whose results differ from the majority's
- * @param encoding of arguments and results; empty for the default
- * @param properties what all members see in {@link ServiceInfo.Replica}, see {@link ServiceBuilder#properties}
+ * @param encoding the encoding of arguments and results; empty for the default
+ * @param properties the replica's properties; see {@link ServiceBuilder#properties}
  */
 public record ServiceSpec<T>(
         Class<T> type,
@@ -37,7 +37,7 @@ public record ServiceSpec<T>(
     public enum MismatchPolicy {
         /** The difference is counted, see {@link ServiceInfo#mismatches}. */
         COUNT,
-        /** It leaves the group, and rejoins with the state of the others. */
+        /** The member is ejected, and rejoins with the state of the others. */
         EJECT
     }
 
