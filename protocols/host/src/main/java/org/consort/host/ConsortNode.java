@@ -16,9 +16,9 @@ import org.consort.NodeSettings;
 import org.consort.host.GroupContext.GroupExecutors;
 import org.consort.host.metrics.GroupCounters;
 import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.modules.GroupModules;
 import org.consort.host.modules.HostModules;
 import org.consort.host.modules.ModuleRegistry;
-import org.consort.host.modules.ReplaceableModules;
 import org.consort.host.modules.StaticModuleRegistry;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.runtime.Environment;
@@ -128,8 +128,7 @@ public final class ConsortNode implements Node {
                 request.checked(),
                 request.group(),
                 environment,
-                new ReplaceableModules(
-                        modules, request.models(), request.protection().security()),
+                new GroupModules(modules, request.models(), request.protection().security()),
                 executors,
                 request.protection().counters(),
                 settings.properties(),
