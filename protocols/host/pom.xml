@@ -42,12 +42,6 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- It is no bundle that resolves, so its package goes into this one. -->
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
@@ -68,8 +62,7 @@
           <bnd combine.self="override"><![CDATA[
 -noextraheaders: true
 -reproducible: true
--conditionalpackage: org.HdrHistogram*
-Import-Package: !javax.xml.bind, jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
+Import-Package: jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
 ]]></bnd>
         </configuration>
       </plugin>

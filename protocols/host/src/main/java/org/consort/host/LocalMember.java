@@ -134,7 +134,7 @@ final class LocalMember {
         this.peers = new Peers(path, self, timing.suspicionNanos(), detector);
         this.paths = new NetworkPaths(this, path);
         this.sender = new FrameSender(peers, timing.suspicionNanos());
-        this.pauses = new PauseMeter(name(), this::countPause);
+        this.pauses = new PauseMeter(name(), host.counters().pauses()::add);
         this.orderingWatchdog = new OrderingWatchdog(this);
         this.membership = new Membership(this, settings);
         this.storage = new LogStorage(this);
@@ -168,10 +168,6 @@ final class LocalMember {
                 "this node is not in the group yet",
                 this::wake,
                 host.executors().callbacks()::future);
-    }
-
-    private void countPause(long micros) {
-        host.executors().transfer().execute(() -> host.counters().pauses().add(micros));
     }
 
     // ---- what the parts ask for

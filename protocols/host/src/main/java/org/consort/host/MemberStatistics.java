@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consort.MemberId;
-import org.consort.host.metrics.PauseHistogram;
+import org.consort.host.metrics.LatencyHistogram;
 import org.consort.host.peers.Peer;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.MemberReport;
@@ -66,7 +66,7 @@ final class MemberStatistics {
     }
 
     private MemberReport own(long nowNanos, long echo) {
-        PauseHistogram pauses = local.host.counters().pauses();
+        LatencyHistogram pauses = local.host.counters().pauses();
         return new MemberReport(
                 nowNanos,
                 echo,

@@ -2,6 +2,7 @@ package org.consort.host.metrics;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /** A group's counters at this node, across incarnations. Written on whichever thread counts, read on any: a value may be slightly old. */
@@ -45,14 +46,37 @@ public final class GroupCounters {
         }
     }
 
-    private final PauseHistogram pauses = new PauseHistogram();
-    private final LatencyHistogram latencies = new LatencyHistogram();
-    private final LatencyHistogram fsyncs = new LatencyHistogram();
+    private static final int PAUSES_KEPT = 1024;
+    private static final long[] PAUSE_BOUNDS_MILLIS = {1, 2, 5, 10, 20, 50, 100, 1000};
+    private static final long[] LATENCY_BOUNDS_MICROS = {
+        50,
+        100,
+        250,
+        500,
+        1_000,
+        2_500,
+        5_000,
+        10_000,
+        25_000,
+        50_000,
+        100_000,
+        250_000,
+        500_000,
+        1_000_000,
+        2_500_000,
+        5_000_000,
+        10_000_000
+    };
+
+    private final LatencyHistogram pauses =
+            new LatencyHistogram(PAUSES_KEPT, TimeUnit.MILLISECONDS, PAUSE_BOUNDS_MILLIS);
+    private final LatencyHistogram latencies = new LatencyHistogram(0, TimeUnit.MICROSECONDS, LATENCY_BOUNDS_MICROS);
+    private final LatencyHistogram fsyncs = new LatencyHistogram(0, TimeUnit.MICROSECONDS, LATENCY_BOUNDS_MICROS);
     private String leader = "";
     private final AtomicLongArray values = new AtomicLongArray(Count.values().length);
 
     /** How long changes of the stack interrupted deliveries. */
-    public PauseHistogram pauses() {
+    public LatencyHistogram pauses() {
         return pauses;
     }
 
@@ -109,7 +133,11 @@ public final class GroupCounters {
         for (Count count : Count.values()) {
             into.put(count.label(), String.valueOf(get(count)));
         }
-        pauses.describe(into);
+        long changes = pauses.count();
+        into.put("stack.pause.count", String.valueOf(changes));
+        if (changes > 0) {
+            pauses.describe("stack.pause", into);
+        }
         latencies.describe("delivery.latency", into);
         fsyncs.describe("storage.fsync", into);
     }

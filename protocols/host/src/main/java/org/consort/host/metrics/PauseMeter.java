@@ -20,17 +20,17 @@ public final class PauseMeter {
     public record Change(long epoch, long index, ProtocolStack stack, ProtocolStack was) {}
 
     private final String group;
-    private final LongConsumer micros;
+    private final LongConsumer nanos;
     private Optional<Change> made = Optional.empty();
     private boolean watching;
     private boolean warned;
     private long lastNanos;
     private long longestNanos;
 
-    /** @param micros gets the length of each pause, on the group's thread */
-    public PauseMeter(String group, LongConsumer micros) {
+    /** @param nanos gets the length of each pause, on the group's thread */
+    public PauseMeter(String group, LongConsumer nanos) {
         this.group = group;
-        this.micros = micros;
+        this.nanos = nanos;
     }
 
     /** A proposal was delivered. */
@@ -69,7 +69,7 @@ public final class PauseMeter {
         lastNanos = nowNanos;
         if (made.isPresent()) {
             long pause = longestNanos / 1000;
-            micros.accept(pause);
+            nanos.accept(longestNanos);
             log(made.get(), pause + "µs");
             FlightRecorder.stack(group, made.get().epoch(), made.get().stack().toString(), pause);
             made = Optional.empty();

@@ -25,7 +25,7 @@ class PauseMeterTest {
         meter.delivered(4_500_000);
         meter.changed(CHANGE);
         meter.delivered(6_500_000);
-        assertEquals(List.of(3000L), pauses);
+        assertEquals(List.of(3_000_000L), pauses);
         assertFalse(meter.isWatching());
     }
 
@@ -35,7 +35,7 @@ class PauseMeterTest {
         meter.delivered(10_000);
         meter.changed(CHANGE);
         meter.delivered(7_010_000);
-        assertEquals(List.of(7000L), pauses);
+        assertEquals(List.of(7_000_000L), pauses);
     }
 
     @Test
@@ -52,27 +52,42 @@ class PauseMeterTest {
         meter.changed(CHANGE);
         meter.fell();
         meter.delivered(2_000_000);
-        assertEquals(List.of(2000L), pauses);
+        assertEquals(List.of(2_000_000L), pauses);
     }
 
     @Test
     void a_histogram_tells_how_many_pauses_were_how_long() {
-        PauseHistogram histogram = new PauseHistogram();
-        assertEquals(Map.of("stack.pause.count", "0"), described(histogram));
+        GroupCounters counters = new GroupCounters();
+        assertEquals(Map.of("stack.pause.count", "0"), described(counters));
         for (long micros : List.of(300, 900, 1500, 4000, 9000, 70_000, 2_000_000)) {
-            histogram.add(micros);
+            counters.pauses().add(micros * 1000);
         }
-        Map<String, String> told = described(histogram);
+        Map<String, String> told = described(counters);
         assertEquals("7", told.get("stack.pause.count"));
         assertEquals("2000000", told.get("stack.pause.last.us"));
+        assertEquals("4000", told.get("stack.pause.p50.us"));
+        assertEquals("2000000", told.get("stack.pause.p99.us"));
         assertEquals(
                 "<1ms:2 <2ms:1 <5ms:1 <10ms:1 <20ms:0 <50ms:0 <100ms:1 <1000ms:0 more:1",
                 told.get("stack.pause.histogram"));
     }
 
-    private static Map<String, String> described(PauseHistogram histogram) {
+    @Test
+    void percentiles_cover_the_latest_pauses_and_the_maximum_covers_all() {
+        GroupCounters counters = new GroupCounters();
+        for (int i = 0; i < 3000; i++) {
+            counters.pauses().add(i < 1500 ? 9_000_000 : 1_000_000);
+        }
+        Map<String, String> told = described(counters);
+        assertEquals("3000", told.get("stack.pause.count"));
+        assertEquals("1000", told.get("stack.pause.p99.us"));
+        assertEquals("9000", told.get("stack.pause.max.us"));
+    }
+
+    private static Map<String, String> described(GroupCounters counters) {
         Map<String, String> told = new TreeMap<>();
-        histogram.describe(told);
+        counters.describe(told);
+        told.keySet().removeIf(key -> !key.startsWith("stack.pause."));
         return told;
     }
 }
