@@ -3,23 +3,27 @@ package org.consort.spi.transport;
 import org.consort.MemberId;
 import org.consort.spi.Slab;
 
-/** The group's side of a {@link Channel}. Every call is made on the channel's thread, and none during a call of a channel method. */
+/**
+ * The group's side of a {@link Channel}. Every call is made on the channel's thread, and none during a call of a channel method.
+ *
+ * <p>By default, each method does nothing.
+ */
 public interface ChannelHandler {
 
     /** The first call: the channel is open, and this is its thread. */
-    void opened(Channel channel);
+    default void opened(Channel channel) {}
 
     /** The outgoing link to this member is up. */
-    void linkUp(MemberId peer);
+    default void linkUp(MemberId peer) {}
 
     /** The outgoing link to this member is down. The channel is reconnecting. */
-    void linkDown(MemberId peer, String why);
+    default void linkDown(MemberId peer, String why) {}
 
     /** The link from this member to this node is up. */
-    void inboundUp(MemberId peer);
+    default void inboundUp(MemberId peer) {}
 
     /** The link from this member to this node is down. The member's last frames may be lost. */
-    void inboundDown(MemberId peer, String why);
+    default void inboundDown(MemberId peer, String why) {}
 
     /**
      * A frame has arrived. The slab is borrowed for the call. The handler may overwrite the frame's bytes, for example to decrypt them in place.
@@ -27,16 +31,16 @@ public interface ChannelHandler {
      * @param offset offset of the frame in the slab
      * @param length its length, at most the frame limit
      */
-    void frame(MemberId from, Slab slab, int offset, int length);
+    default void frame(MemberId from, Slab slab, int offset, int length) {}
 
     /** Marks the end of a batch: all frames of one read were delivered, or a task has run. The handler should now send its pending data. */
-    void burstEnd();
+    default void burstEnd() {}
 
     /** The link has room again after {@link Channel.Offer#BUSY}. */
-    void writable(MemberId peer);
+    default void writable(MemberId peer) {}
 
     /** There is evidence that a process has ended, see {@link CrashEvidence}. */
-    void crashed(MemberId peer, CrashEvidence evidence);
+    default void crashed(MemberId peer, CrashEvidence evidence) {}
 
     /**
      * Another process reports that this member has ended, see {@link Channel#crashReport}. Reports may come more than once. If neither the
@@ -47,13 +51,13 @@ public interface ChannelHandler {
     default void reported(MemberId peer, byte[] content) {}
 
     /** {@link Channel#greet} has found a node that is in this group, or wants to join it. */
-    void greeted(String address, MemberId peer);
+    default void greeted(String address, MemberId peer) {}
 
     /** {@link Channel#greet} was refused, or the member that was dialled has refused the link. The reason is a message for operators. */
-    void refused(String address, Refusal refusal, String why);
+    default void refused(String address, Refusal refusal, String why) {}
 
     /** The time that was set with {@link GroupThread#wakeAt} is reached. */
-    void deadline(long nowNanos);
+    default void deadline(long nowNanos) {}
 
     /** Why there is no member of the group at an address. */
     enum Refusal {

@@ -17,9 +17,6 @@ import org.consort.spi.transport.ChannelRequest;
 /** The channel of one group, on one event loop, which polls the channel's links. */
 final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part {
 
-    /** The maximum number of tasks in a row before the links are served again. */
-    private static final int TASKS_PER_TURN = 256;
-
     private final TransportContext context;
     private final AeronLinkEventLoop loop;
     private final Listening at;
@@ -43,8 +40,7 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
         super(
                 request,
                 handler,
-                new ChannelContext(
-                        loop, TASKS_PER_TURN, context.settings().links(), context.counters(), context.channels()));
+                new ChannelContext(loop, context.settings().links(), context.counters(), context.channels()));
         this.context = context;
         this.loop = loop;
         this.at = at;

@@ -31,7 +31,9 @@ final class AeronLinkEventLoop implements LinkEventLoop, Runnable {
     /** The maximum number of the driver's duty cycles in a row before others are served. In each, it moves one datagram per socket. */
     private static final int DRIVER_TURNS = 16;
 
-    private static final int JOBS_PER_TURN = 16;
+    /** The maximum number of tasks in a row before the links are served again. */
+    private static final int JOBS_PER_TURN = 256;
+
     /** The interval at which control connections are checked while there is work. */
     private static final long CORDS_NANOS = 100_000;
 

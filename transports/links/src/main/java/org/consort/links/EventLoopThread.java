@@ -1,14 +1,11 @@
 package org.consort.links;
 
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.spi.transport.GroupThread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents an event loop as the thread of one group. Tasks that are queued together run together, and one
+ * Presents an event loop as the thread of one group. Tasks go straight to the loop, and one
  * {@link Work#burstEnd} follows everything that the loop does for the group in one iteration.
  */
 final class EventLoopThread implements GroupThread {
@@ -23,11 +20,7 @@ final class EventLoopThread implements GroupThread {
     }
 
     private final LinkEventLoop loop;
-    private final int tasksPerTurn;
     private final Work work;
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean woken = new AtomicBoolean();
-    private final Runnable drain = this::drain;
     private final Runnable endBurst = this::endBurst;
     private volatile boolean stopped;
     private boolean burstOpen;
@@ -35,14 +28,8 @@ final class EventLoopThread implements GroupThread {
     private long armedAtNanos = Long.MAX_VALUE;
     private LinkEventLoop.@Nullable ScheduledTask timer;
 
-    /**
-     * Creates the thread of a group.
-     *
-     * @param tasksPerTurn the maximum number of tasks in a row before the links are served again
-     */
-    EventLoopThread(LinkEventLoop loop, int tasksPerTurn, Work work) {
+    EventLoopThread(LinkEventLoop loop, Work work) {
         this.loop = loop;
-        this.tasksPerTurn = tasksPerTurn;
         this.work = work;
     }
 
@@ -55,10 +42,10 @@ final class EventLoopThread implements GroupThread {
         if (stopped) {
             throw new RejectedExecutionException("the transport of this group is closed");
         }
-        tasks.add(task);
-        if (!woken.get() && woken.compareAndSet(false, true)) {
-            loop.execute(drain);
-        }
+        loop.execute(() -> {
+            work.run(task);
+            touched();
+        });
     }
 
     /** Rejects new tasks from now on: a task that submits itself again would keep the loop from ending. Callable from any thread. */
@@ -92,21 +79,6 @@ final class EventLoopThread implements GroupThread {
             burstOpen = true;
             loop.atEnd(endBurst);
         }
-    }
-
-    private void drain() {
-        woken.set(false);
-        for (int i = 0; i < tasksPerTurn; i++) {
-            Runnable task = tasks.poll();
-            if (task == null) {
-                break;
-            }
-            work.run(task);
-        }
-        if (!tasks.isEmpty() && woken.compareAndSet(false, true)) {
-            loop.execute(drain);
-        }
-        touched();
     }
 
     private void endBurst() {

@@ -40,21 +40,16 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
      * What a channel needs from its transport.
      *
      * @param loop the event loop on which its links run
-     * @param tasksPerTurn the maximum number of tasks in a row before the links are served again
      * @param channels the channels of the transport, notified when this one closes
      */
     public record ChannelContext(
-            LinkEventLoop loop,
-            int tasksPerTurn,
-            LinkSettings settings,
-            TransportCounters counters,
-            ChannelRegistry<?> channels) {}
+            LinkEventLoop loop, LinkSettings settings, TransportCounters counters, ChannelRegistry<?> channels) {}
 
     /** Creates a channel that is not started. */
     protected GroupChannel(ChannelRequest request, ChannelHandler handler, ChannelContext context) {
         this.request = request;
         this.context = context;
-        this.thread = new EventLoopThread(context.loop(), context.tasksPerTurn(), new Work());
+        this.thread = new EventLoopThread(context.loop(), new Work());
         this.up = new GuardedHandler(request.group(), handler, context.counters());
         this.shared = new LinkPeer.Shared(
                 context.settings().transport(),

@@ -18,7 +18,7 @@ class ReconnectorTest {
     private final Loop loop = new Loop();
     private final Owner owner = new Owner();
     private final Reconnector reconnector = new Reconnector(
-            new EventLoopThread(loop, 1, new NoWork()),
+            new EventLoopThread(loop, new NoWork()),
             new TransportCounters(),
             new Reconnector.Target("nowhere:1", PROBE_NANOS, outcome -> new Refused(outcome)),
             owner);

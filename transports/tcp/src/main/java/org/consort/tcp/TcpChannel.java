@@ -17,9 +17,6 @@ import org.consort.spi.transport.ChannelRequest;
 /** The channel of one group, on one event loop. */
 final class TcpChannel extends GroupChannel {
 
-    /** The maximum number of tasks in a row before the links are served again. */
-    private static final int TASKS_PER_TURN = 4096;
-
     private final TransportContext context;
     private final EventLoop events;
     private final String address;
@@ -41,7 +38,6 @@ final class TcpChannel extends GroupChannel {
                 handler,
                 new ChannelContext(
                         new NettyLinkEventLoop(events),
-                        TASKS_PER_TURN,
                         context.settings().links(),
                         context.counters(),
                         context.channels()));

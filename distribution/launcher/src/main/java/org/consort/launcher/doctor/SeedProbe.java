@@ -12,11 +12,9 @@ import org.consort.MemberId;
 import org.consort.host.security.GroupSecurity;
 import org.consort.host.security.SecuritySettings;
 import org.consort.spi.Settings;
-import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
 
@@ -113,31 +111,4 @@ final class SeedProbe implements ChannelHandler {
     public void refused(String address, Refusal refusal, String why) {
         reply(address, new Reply(Optional.empty(), Optional.of(refusal), why));
     }
-
-    @Override
-    public void linkUp(MemberId peer) {}
-
-    @Override
-    public void linkDown(MemberId peer, String why) {}
-
-    @Override
-    public void inboundUp(MemberId peer) {}
-
-    @Override
-    public void inboundDown(MemberId peer, String why) {}
-
-    @Override
-    public void frame(MemberId from, Slab slab, int offset, int length) {}
-
-    @Override
-    public void burstEnd() {}
-
-    @Override
-    public void writable(MemberId peer) {}
-
-    @Override
-    public void crashed(MemberId peer, CrashEvidence evidence) {}
-
-    @Override
-    public void deadline(long nowNanos) {}
 }

@@ -8,6 +8,7 @@ import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.GroupThread;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,8 @@ public final class CrossThreadChannel implements Channel {
     private final Channel real;
     private final CrossThreadHandler handler;
     private boolean direct;
+    /** Runs the member's calls on the channel's thread. Created with the first call that has to cross. */
+    private @Nullable MemberExecutor calls;
 
     /** @param direct whether the member is on the channel's thread */
     public CrossThreadChannel(Channel real, CrossThreadHandler handler, boolean direct) {
@@ -33,8 +36,11 @@ public final class CrossThreadChannel implements Channel {
         this.direct = direct;
     }
 
-    /** The member is on this channel's thread now. */
+    /** The member is on this channel's thread now. Its calls that still wait run first, so that no later frame overtakes them. */
     public void arrive() {
+        if (calls != null) {
+            calls.runWaiting();
+        }
         direct = true;
         handler.arrive();
     }
@@ -62,7 +68,10 @@ public final class CrossThreadChannel implements Channel {
             return;
         }
         try {
-            real.thread().execute(task);
+            if (calls == null) {
+                calls = new MemberExecutor(real.thread(), Runnable::run);
+            }
+            calls.execute(task);
         } catch (RejectedExecutionException e) {
             LOG.debug("a transport was closed under one of its channels", e);
         }

@@ -9,9 +9,11 @@ import java.util.function.Consumer;
 import org.consort.spi.transport.GroupThread;
 
 /**
- * Runs a member's tasks on the thread of its first channel, until a change of the transport moves the member to the thread of another
- * channel. Tasks wait in the member's own queue, so that they keep their order when it moves. A member is never on two threads at once: the
- * old thread does nothing for it after {@link #moveTo}, and everything that it did before happens before what the new thread does.
+ * Runs tasks in order on the thread of a channel. This is the only place where the host's tasks wait, so they keep their order when the thread
+ * changes: when the member moves to another channel, or when the transport is replaced and there is no thread for a while. A member is never on two
+ * threads at once: the old thread runs no task after the change, and everything that it did before happens before what the new thread does.
+ *
+ * <p>Each member has one executor. A {@link CrossThreadChannel} has another, for the member's calls to a channel on a different thread.
  */
 public final class MemberExecutor {
 
@@ -24,10 +26,17 @@ public final class MemberExecutor {
     private volatile GroupThread thread;
     private Runnable turnEnd = () -> {};
 
-    /** @param runner runs each task, and lets no exception through */
+    /** @param runner runs each task; an exception that it lets through ends the turn and reaches the transport */
     public MemberExecutor(GroupThread first, Consumer<Runnable> runner) {
         this.thread = first;
         this.runner = runner;
+        follow(first);
+    }
+
+    private void follow(GroupThread on) {
+        if (on instanceof ReplaceableChannel channel) {
+            channel.resumes(this);
+        }
     }
 
     public long nowNanos() {
@@ -74,24 +83,39 @@ public final class MemberExecutor {
         }
     }
 
+    /** Schedules a turn after the transport was replaced. A turn that was scheduled on the old thread may never run. */
+    void resume(GroupThread reopened) {
+        if (thread == reopened) {
+            reopened.execute(turn);
+        }
+    }
+
     private void turn() {
         woken.set(false);
         if (!thread.isCurrent()) {
             wake();
             return;
         }
-        for (int i = 0; i < TASKS_PER_TURN && thread.isCurrent(); i++) {
-            Runnable task = tasks.poll();
-            if (task == null) {
-                break;
+        try {
+            run(TASKS_PER_TURN);
+        } finally {
+            if (!tasks.isEmpty()) {
+                wake();
             }
-            runner.accept(task);
-        }
-        if (!tasks.isEmpty()) {
-            wake();
         }
         if (thread.isCurrent()) {
             turnEnd.run();
+        }
+    }
+
+    /** Stops early if a task moves or pauses the member. */
+    private void run(int limit) {
+        for (int i = 0; i < limit && thread.isCurrent(); i++) {
+            Runnable task = tasks.poll();
+            if (task == null) {
+                return;
+            }
+            runner.accept(task);
         }
     }
 
@@ -107,19 +131,18 @@ public final class MemberExecutor {
 
     /** Runs all waiting tasks, then this one: what was handed over as a task comes before what is passed on directly from now on. */
     public void arrive(Runnable arrival) {
-        AtomicBoolean reached = new AtomicBoolean();
-        tasks.add(() -> reached.set(true));
-        while (!reached.get()) {
-            Runnable task = tasks.poll();
-            if (task != null) {
-                runner.accept(task);
-            }
+        if (runWaiting()) {
+            turnEnd = () -> {};
+            arrival.run();
+        } else {
+            execute(() -> arrive(arrival));
         }
-        turnEnd = () -> {};
-        arrival.run();
-        // A turn that was scheduled on the old thread may never run.
-        woken.set(false);
-        wake();
+    }
+
+    /** Runs the tasks that wait now. Returns false if the member has lost its thread, because the transport is being replaced. */
+    boolean runWaiting() {
+        run(tasks.size());
+        return thread.isCurrent();
     }
 
     /**
@@ -130,11 +153,16 @@ public final class MemberExecutor {
      */
     public void moveTo(GroupThread next, Runnable arrival) {
         GroupThread before = thread;
+        Runnable arriving = () -> arrive(arrival);
+        tasks.add(arriving);
+        follow(next);
         thread = next;
         try {
-            next.execute(() -> arrive(arrival));
+            // Even if a turn is scheduled: one on the old thread may never run.
+            next.execute(turn);
         } catch (RejectedExecutionException e) {
             thread = before;
+            tasks.remove(arriving);
             throw e;
         }
     }

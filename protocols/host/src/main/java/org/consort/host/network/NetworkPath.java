@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.consort.MemberId;
+import org.consort.spi.transport.ChannelHandler;
 
 /**
  * One transport at a security level, as a member uses it: a channel, and the state of its links. A link, a death or a frame counts only on the
@@ -40,7 +41,7 @@ public final class NetworkPath {
         return new NetworkPath(
                 "nowhere",
                 "",
-                new CrossThreadChannel(new NullChannel(), new CrossThreadHandler(new NullChannelHandler()), true));
+                new CrossThreadChannel(new NullChannel(), new CrossThreadHandler(new ChannelHandler() {}), true));
     }
 
     /** An address on this path. */

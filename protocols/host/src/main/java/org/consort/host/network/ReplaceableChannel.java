@@ -5,44 +5,39 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.consort.MemberId;
+import org.consort.host.security.ForwardingChannelHandler;
 import org.consort.spi.Frame;
-import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The channel of one member, over whichever version of the transport is installed. While there is none, the group is stopped: it has no thread, its
  * tasks wait, and its links are down. The group's thread is that of the current channel and changes with it: what the old one did happens before what
  * the next one does.
+ *
+ * <p>It has no task queue. Tasks wait in a {@link MemberExecutor}, which uses {@link #execute} only to schedule its next turn.
  */
-public final class ReplaceableChannel implements Channel, GroupThread, ChannelHandler {
-
-    private static final Logger LOG = LoggerFactory.getLogger(ReplaceableChannel.class);
-    private static final int TASKS_PER_TURN = 4096;
+public final class ReplaceableChannel extends ForwardingChannelHandler implements Channel, GroupThread {
 
     private final ChannelRequest request;
-    private final ChannelHandler handler;
     private final Consumer<ReplaceableChannel> whenClosed;
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean woken = new AtomicBoolean();
+    private final Set<MemberExecutor> executors = new CopyOnWriteArraySet<>();
     private final Map<MemberId, String> wanted = new LinkedHashMap<>();
     private final Set<MemberId> outbound = new LinkedHashSet<>();
     private final Set<MemberId> inbound = new LinkedHashSet<>();
     private volatile @Nullable Channel present;
+    /** Completes when {@link #present} is set. It is replaced before that is cleared. */
+    private volatile CompletableFuture<Void> open = new CompletableFuture<>();
+
     private volatile boolean closed;
     private boolean began;
     private long deadlineNanos = Long.MAX_VALUE;
@@ -50,8 +45,8 @@ public final class ReplaceableChannel implements Channel, GroupThread, ChannelHa
     private volatile long leadNanos;
 
     ReplaceableChannel(ChannelRequest request, ChannelHandler handler, Consumer<ReplaceableChannel> whenClosed) {
+        super(handler);
         this.request = request;
-        this.handler = handler;
         this.whenClosed = whenClosed;
     }
 
@@ -77,6 +72,7 @@ public final class ReplaceableChannel implements Channel, GroupThread, ChannelHa
         Channel last = present;
         if (last != null) {
             nowNanos();
+            open = new CompletableFuture<>();
             present = null;
             last.close();
         }
@@ -113,82 +109,47 @@ public final class ReplaceableChannel implements Channel, GroupThread, ChannelHa
             }
             present = channel;
         }
+        open.complete(null);
         if (!began) {
             began = true;
-            handler.opened(this);
+            next.opened(this);
             return;
         }
         // Time never goes back, whatever clock the next channel has.
         leadNanos = Math.max(0, lastNanos - channel.thread().nowNanos());
         wanted.forEach(channel::connect);
         channel.thread().wakeAt(toThread(deadlineNanos));
-        woken.set(false);
-        wake();
-        handler.burstEnd();
+        executors.forEach(executor -> executor.resume(this));
+        next.burstEnd();
     }
 
     @Override
     public void linkUp(MemberId peer) {
         outbound.add(peer);
-        handler.linkUp(peer);
+        next.linkUp(peer);
     }
 
     @Override
     public void linkDown(MemberId peer, String why) {
         outbound.remove(peer);
-        handler.linkDown(peer, why);
+        next.linkDown(peer, why);
     }
 
     @Override
     public void inboundUp(MemberId peer) {
         inbound.add(peer);
-        handler.inboundUp(peer);
+        next.inboundUp(peer);
     }
 
     @Override
     public void inboundDown(MemberId peer, String why) {
         inbound.remove(peer);
-        handler.inboundDown(peer, why);
-    }
-
-    @Override
-    public void frame(MemberId from, Slab slab, int offset, int length) {
-        handler.frame(from, slab, offset, length);
-    }
-
-    @Override
-    public void burstEnd() {
-        handler.burstEnd();
-    }
-
-    @Override
-    public void writable(MemberId peer) {
-        handler.writable(peer);
-    }
-
-    @Override
-    public void crashed(MemberId peer, CrashEvidence evidence) {
-        handler.crashed(peer, evidence);
-    }
-
-    @Override
-    public void reported(MemberId peer, byte[] content) {
-        handler.reported(peer, content);
-    }
-
-    @Override
-    public void greeted(String address, MemberId peer) {
-        handler.greeted(address, peer);
-    }
-
-    @Override
-    public void refused(String address, Refusal refusal, String why) {
-        handler.refused(address, refusal, why);
+        next.inboundDown(peer, why);
     }
 
     @Override
     public void deadline(long nowNanos) {
-        handler.deadline(nowNanos());
+        next.deadline(nowNanos());
     }
 
     // ---- the group's calls to the channel
@@ -282,47 +243,29 @@ public final class ReplaceableChannel implements Channel, GroupThread, ChannelHa
 
     // ---- the group's calls to the thread
 
+    /** Resumes this executor whenever another version of the transport has opened. Any thread. */
+    void resumes(MemberExecutor executor) {
+        executors.add(executor);
+    }
+
+    /**
+     * Hands a task to the thread of the current channel, or of the next one if there is none. Across a replacement, tasks keep no order, and one that
+     * the old thread has accepted may run late or never. A {@link MemberExecutor} makes up for both.
+     */
     @Override
     public void execute(Runnable task) {
-        tasks.add(task);
-        wake();
-    }
-
-    private void wake() {
         Channel over = present;
-        if (over != null && !tasks.isEmpty() && woken.compareAndSet(false, true)) {
-            try {
-                over.thread().execute(() -> drain(over));
-            } catch (RejectedExecutionException e) {
-                woken.set(false);
-                if (present == over) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    /** Runs the waiting tasks; none, if the thread is no longer the group's. */
-    private void drain(Channel over) {
-        if (present != over) {
+        if (over == null) {
+            var unused = open.thenRun(() -> execute(task));
             return;
         }
-        woken.set(false);
-        for (int i = 0; i < TASKS_PER_TURN && present == over; i++) {
-            Runnable task = tasks.poll();
-            if (task == null) {
-                return;
-            }
-            run(task);
-        }
-        wake();
-    }
-
-    private void run(Runnable task) {
         try {
-            task.run();
-        } catch (Exception | Error e) {
-            LOG.error("CONSORT-H104 group={} a task on the group's thread failed", request.group(), e);
+            over.thread().execute(task);
+        } catch (RejectedExecutionException e) {
+            if (present == over) {
+                throw e;
+            }
+            execute(task);
         }
     }
 

@@ -13,7 +13,6 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
-import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +23,13 @@ import org.slf4j.LoggerFactory;
  * The security stage of one channel: seals outgoing frames, opens incoming ones, and cuts a link on which a frame came that the other end has not
  * sealed. On the channel's thread.
  */
-final class SecureChannel implements Channel, ChannelHandler, KeyExchange.Keys {
+final class SecureChannel extends ForwardingChannelHandler implements Channel, KeyExchange.Keys {
 
     private static final Logger LOG = LoggerFactory.getLogger(SecureChannel.class);
 
     private final ChannelRequest request;
     private final SecurityLevel level;
     private final Credentials credentials;
-    private final ChannelHandler handler;
     private final Map<MemberId, SecureLink> outgoing = new HashMap<>();
     private final Map<MemberId, FrameCipher> incoming = new HashMap<>();
     private final Frame sealed = new Frame();
@@ -48,10 +46,10 @@ final class SecureChannel implements Channel, ChannelHandler, KeyExchange.Keys {
             Credentials credentials,
             ChannelHandler handler,
             Runnable forged) {
+        super(handler);
         this.request = request;
         this.level = level;
         this.credentials = credentials;
-        this.handler = handler;
         this.forged = forged;
     }
 
@@ -238,39 +236,24 @@ final class SecureChannel implements Channel, ChannelHandler, KeyExchange.Keys {
         if (level.kind() == SecurityLevel.Kind.ENCRYPTED) {
             slab.bytes().put(offset, bytes, 0, frame);
         }
-        handler.frame(from, slab, offset, frame);
+        next.frame(from, slab, offset, frame);
     }
 
     @Override
     public void opened(Channel channel) {
-        handler.opened(over(channel));
-    }
-
-    @Override
-    public void linkUp(MemberId peer) {
-        handler.linkUp(peer);
+        next.opened(over(channel));
     }
 
     @Override
     public void linkDown(MemberId peer, String why) {
         giveUp(peer);
-        handler.linkDown(peer, why);
-    }
-
-    @Override
-    public void inboundUp(MemberId peer) {
-        handler.inboundUp(peer);
+        next.linkDown(peer, why);
     }
 
     @Override
     public void inboundDown(MemberId peer, String why) {
         incoming.remove(peer);
-        handler.inboundDown(peer, why);
-    }
-
-    @Override
-    public void burstEnd() {
-        handler.burstEnd();
+        next.inboundDown(peer, why);
     }
 
     @Override
@@ -283,12 +266,7 @@ final class SecureChannel implements Channel, ChannelHandler, KeyExchange.Keys {
             }
             link.drop();
         }
-        handler.writable(peer);
-    }
-
-    @Override
-    public void crashed(MemberId peer, CrashEvidence evidence) {
-        handler.crashed(peer, evidence);
+        next.writable(peer);
     }
 
     @Override
@@ -309,21 +287,6 @@ final class SecureChannel implements Channel, ChannelHandler, KeyExchange.Keys {
             }
             return;
         }
-        handler.reported(peer, content);
-    }
-
-    @Override
-    public void greeted(String address, MemberId peer) {
-        handler.greeted(address, peer);
-    }
-
-    @Override
-    public void refused(String address, Refusal refusal, String why) {
-        handler.refused(address, refusal, why);
-    }
-
-    @Override
-    public void deadline(long nowNanos) {
-        handler.deadline(nowNanos);
+        next.reported(peer, content);
     }
 }

@@ -19,7 +19,6 @@ import org.consort.host.network.CrossThreadChannel;
 import org.consort.host.network.CrossThreadHandler;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.NullChannel;
-import org.consort.host.network.NullChannelHandler;
 import org.consort.spi.Frame;
 import org.consort.spi.Settings;
 import org.consort.spi.Slab;
@@ -28,6 +27,7 @@ import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.ChannelHandler;
 import org.junit.jupiter.api.Test;
 
 /** Ends an epoch of one machine and starts the next one with another, as a change of the stack does. */
@@ -83,7 +83,7 @@ class EpochsTest {
     private static final NetworkPath PATH = path("test");
 
     private static NetworkPath path(String transport) {
-        CrossThreadHandler deaf = new CrossThreadHandler(new NullChannelHandler());
+        CrossThreadHandler deaf = new CrossThreadHandler(new ChannelHandler() {});
         return new NetworkPath(transport, transport + "-a", new CrossThreadChannel(new NullChannel(), deaf, true));
     }
 
