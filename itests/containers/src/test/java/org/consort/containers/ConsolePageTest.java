@@ -25,7 +25,7 @@ class ConsolePageTest {
     private static final String COLOUR = "return getComputedStyle(document.querySelector('h1')).color";
     private static final String IS_DISARMED = "return document.querySelector('#stack button').disabled";
     private static final Map<String, String> HEADLINES =
-            Map.of("BLOCKED", "Blocked at", "JOINING", "is looking for its group", "LEFT", "has left the group");
+            Map.of("BLOCKED", "is blocked at", "JOINING", "is looking for its group", "LEFT", "has left the group");
     private static final String FAILURE =
             "a model failed: com.example.orders.inventory.ReservationNotFoundException: 4711";
     /** The list can't be clicked while a dialog is open. */
@@ -54,7 +54,7 @@ class ConsolePageTest {
     private void open(ObjectNode pulse) throws Exception {
         node.show(pulse);
         browser.open(node.address());
-        browser.await("#foot", "Seen by");
+        browser.await("#foot", "As seen by");
     }
 
     @Test
