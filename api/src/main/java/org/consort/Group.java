@@ -8,21 +8,25 @@ import java.util.concurrent.CompletableFuture;
  * A named set of members that share one log. Every member delivers the same entries in the same order, and views are entries of that order, too.
  *
  * <p>All methods may be called from any thread, and none blocks unless it says so. Futures of a group and of its models complete on the group's
- * callback thread, which also calls the listeners; a rejection may be complete when the call returns. Never wait for such a future in a callback, or
- * in a function that is chained to another such future: it would complete on the very thread that waits. Chain on it instead, or wait on a thread of
- * your own. After a rejection, pause for a moment before you try again.
+ * callback thread, which also calls the listeners; a future that fails may be complete when the call returns. Never wait for such a future in a
+ * callback, or in a function that is chained to another such future: it would complete on the very thread that waits. {@code join} and {@code get}
+ * throw {@link IllegalStateException} there. Chain on the future instead, or wait on a thread of your own.
+ *
+ * <p>A future completes with the result, or exceptionally with a {@link ConsortException} that says whether the request was executed.
+ * {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with {@link Outcome.Reason#NOT_A_MEMBER}: wait for
+ * {@link #joined} first.
  */
 public interface Group {
 
     /** The state of a node in a group. */
     enum State {
-        /** Looking for members, or receiving the group's state. Submissions are rejected. */
+        /** Looking for members, or receiving the group's state. Requests fail. */
         JOINING,
         /** In the view; submissions are ordered. */
         ACTIVE,
         /**
          * In the view, but too few members can be reached to order anything, or a part of the stack is being replaced. When too many submissions
-         * wait, more are rejected as BUSY.
+         * wait, more fail with BUSY.
          */
         BLOCKED,
         /** Out of the group, because it left or because of an error; {@link Group#stateDetail()} says which. Final. */
@@ -51,7 +55,7 @@ public interface Group {
     /** The epoch that this node is in. */
     long epoch();
 
-    /** Completes when this node is in the group's view for the first time, or exceptionally if it leaves before. */
+    /** Completes when this node is in the group's view for the first time, or with {@link NotExecutedException} if it leaves before. */
     CompletableFuture<View> joined();
 
     /**
@@ -59,38 +63,40 @@ public interface Group {
      *
      * @param payload copied before the call returns; its position and limit are not changed
      * @param level the delivery guarantee
-     * @return completes on the callback thread with one of three outcomes, never exceptionally
+     * @return the position in the log, once the message is certain to be delivered at every member of this and of all later views. A message of
+     *     level {@link Delivery#BEST_EFFORT} or {@link Delivery#RELIABLE} is not an entry of the log: its receipt has the index of the entry before
+     *     it. Fails with {@link NotExecutedException} or {@link OutcomeUnknownException}
      */
-    CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level);
+    CompletableFuture<Receipt> submit(ByteBuffer payload, Delivery level);
 
     /** Submits a message at level {@link Delivery#ATOMIC}. */
-    default CompletableFuture<Outcome> submit(ByteBuffer payload) {
+    default CompletableFuture<Receipt> submit(ByteBuffer payload) {
         return submit(payload, Delivery.ATOMIC);
     }
 
     /**
      * Submits a message at level {@link Delivery#ATOMIC} with an id for deduplication. Messages with the same id are delivered once, however often
      * and at whichever members they are submitted: the first one in the log is delivered, and all others are acknowledged with its receipt. So it is
-     * safe to submit a message again after {@link Outcome.Unknown}, even at another member. The group remembers at least the last 131,072 ids.
+     * safe to submit a message again after {@link OutcomeUnknownException}, even at another member. The group remembers at least the last 131,072 ids.
      *
      * @param payload copied before the call returns; its position and limit are not changed. It is not compared: messages with the same id count as
      *     the same message
      * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}
-     * @return completes on the callback thread with one of three outcomes, never exceptionally
+     * @return see {@link #submit(ByteBuffer, Delivery)}
      * @throws IllegalArgumentException if the id is invalid
      */
-    CompletableFuture<Outcome> submit(ByteBuffer payload, String id);
+    CompletableFuture<Receipt> submit(ByteBuffer payload, String id);
 
     /**
      * Waits until reads of this member's state are linearizable. Completes when this member has delivered everything that the group had acknowledged
      * at any member before this call. This adds no entry to the log if the protocol supports it. Concurrent reads share the cost of one.
      *
-     * @return completes on the callback thread, after the messages up to that point, and never exceptionally: acknowledged, with the receipt of the
-     *     last entry delivered here; or rejected with {@link Outcome.Reason#BUSY} if too many reads wait, {@link Outcome.Reason#BLOCKED} if the group
+     * @return the receipt of the last entry delivered here, after the messages up to that point. Fails with a {@link NotExecutedException}:
+     *     {@link Outcome.Reason#BUSY} if too many reads wait, {@link Outcome.Reason#BLOCKED} if the group
      *     did not answer within {@code read.timeout.ms}, or {@link Outcome.Reason#NOT_A_MEMBER} if this node is not in the group, or leaves it
      *     before the answer. Never unknown: a read has no effect, so it is safe to try again
      */
-    CompletableFuture<Outcome> readPoint();
+    CompletableFuture<Receipt> readPoint();
 
     /**
      * Calls the listener until the registration is closed. The first calls follow soon: they have the present view and the last state that was
@@ -101,8 +107,8 @@ public interface Group {
     /**
      * The abstraction model of this type that runs in this group, for example {@code org.consort.control.Control}. Returns the same object every
      * time, from the moment that {@link Node#join} returns: it remains valid when this node is excluded and rejoins. Anything that is registered with
-     * it before this node is in the group takes effect from the first entry of the log. While this node is not in the group's view, requests are
-     * rejected with {@link Outcome.Reason#NOT_A_MEMBER}.
+     * it before this node is in the group takes effect from the first entry of the log. While this node is not in the group's view, requests
+     * fail with {@link Outcome.Reason#NOT_A_MEMBER}.
      *
      * @throws IllegalArgumentException if the group does not have this model; names the models that it has
      */
@@ -116,9 +122,10 @@ public interface Group {
      * support the new stack, and over a new transport all members must be connected before anything changes. Otherwise nothing changes at any member.
      * Submissions that were not ordered before the change are ordered once in the new epoch, and each sender's submissions stay in order.
      *
-     * @return completes on the callback thread, never exceptionally
+     * @return fails with {@link NotExecutedException} if nothing has changed, for example because a member can't run the stack, and with
+     *     {@link OutcomeUnknownException} if this node left the view before it knew the outcome
      */
-    CompletableFuture<StackOutcome> changeStack(ProtocolStack stack);
+    CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack);
 
     /**
      * Forces the group to continue with a stack when its protocol can't order anything any more, because too many members have crashed or can't be
@@ -130,9 +137,9 @@ public interface Group {
      * <p>The change is refused, and nothing changes, if the protocol still orders submissions at a reachable member, unless {@code force} allows
      * that, or if a reachable member can't run the stack.
      *
-     * @return completes on the callback thread, never exceptionally: {@link StackOutcome.Forced} if the group continues
+     * @return completes if the group continues; fails as {@link #changeStack(ProtocolStack)} does
      */
-    CompletableFuture<StackOutcome> changeStack(ProtocolStack stack, Force force);
+    CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack, Force force);
 
     /** The group's counters, gauges and settings, sorted by name. */
     Map<String, String> statistics();

@@ -1,50 +1,135 @@
 package org.consort;
 
-import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.consort.spi.ValueFuture;
+import org.jspecify.annotations.Nullable;
 
-/** The outcome of a submission. There are three possible outcomes, not two. */
-public sealed interface Outcome {
+/**
+ * The outcome of a request as a value, for callers that prefer this to a {@link ConsortException}.
+ *
+ * <pre>{@code
+ * Outcome<Long> outcome = Outcome.of(database.put("orders", key, value)).join();
+ * if (outcome instanceof Outcome.Unknown) {
+ *     // read the row to find out
+ * }
+ * }</pre>
+ *
+ * @param <T> the type of the result
+ */
+public sealed interface Outcome<T> {
 
     /**
-     * The submission is in the log, once, at every member of this and of all later views.
-     *
-     * <p>A message of level {@link Delivery#BEST_EFFORT} or {@link Delivery#RELIABLE} is not an entry of the log: its receipt has the index of the
-     * entry before it.
-     *
-     * @param receipt the position in the log
-     * @param result the response of the abstraction that applied the entry; read-only, empty if there is none
+     * Returns a future that completes with the outcome of a request, on the same thread as the given future. It completes exceptionally only if the
+     * request ends with an exception that is not a {@link ConsortException}, for example because it was cancelled. Cancelling the returned future, or
+     * letting it time out, does the same to the given one.
      */
-    record Acknowledged(Receipt receipt, ByteBuffer result) implements Outcome {
-
-        /** The result. Each call returns a buffer with its own position. */
-        @Override
-        public ByteBuffer result() {
-            return result.asReadOnlyBuffer();
+    static <T> CompletableFuture<Outcome<T>> of(CompletableFuture<T> request) {
+        if (request instanceof ValueFuture<T> view) {
+            return view.outcome();
         }
+        CompletableFuture<Outcome<T>> outcome = request.newIncompleteFuture();
+        // Unlike whenComplete, handle does not wrap a failure in a new exception with a stack trace.
+        var unused = request.handle((value, thrown) -> complete(outcome, value, thrown));
+        var unusedToo = outcome.exceptionally(gaveUp -> {
+            request.completeExceptionally(gaveUp);
+            return null;
+        });
+        return outcome;
+    }
 
-        /** The receipt and the length of the result. */
-        @Override
-        public String toString() {
-            return "Acknowledged[receipt=" + receipt + ", result=" + result.remaining() + " bytes]";
+    private static <T> boolean complete(CompletableFuture<Outcome<T>> outcome, T value, @Nullable Throwable thrown) {
+        if (thrown == null) {
+            return outcome.complete(new Done<>(value instanceof Receipt receipt ? receipt : Receipt.NONE, value));
         }
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        return cause instanceof ConsortException failure
+                ? outcome.complete(failure.outcome())
+                : outcome.completeExceptionally(thrown);
     }
 
     /**
-     * The submission is not in the log and never will be. It is safe to submit it again.
+     * The request was executed.
      *
-     * @param reason why
-     * @param detail a message for operators: what happened and what to do
+     * @param receipt its position in the log; for a read, the position up to which the state includes the log. It is {@link Receipt#NONE} for stack
+     *     changes, services and jobs, and if {@link #of} was given a future that only depends on the request's
+     * @param value the result
      */
-    record Rejected(Reason reason, String detail) implements Outcome {}
+    record Done<T>(Receipt receipt, T value) implements Outcome<T> {}
 
-    /**
-     * The submission may be in the log, or may yet be added to it.
-     *
-     * @param detail a message for operators: what happened and what to do
-     */
-    record Unknown(String detail) implements Outcome {}
+    /** The request was not executed, or may not have been. */
+    sealed interface Failure<T> extends Outcome<T> {
 
-    /** Why a submission was rejected. */
+        /** What happened and what to do, as a message for people. */
+        String detail();
+
+        /** The exception that caused the failure, if there was one. */
+        Optional<Throwable> cause();
+
+        /** Creates the exception that reports this failure. */
+        ConsortException exception();
+    }
+
+    /** The request was not executed, and never will be. See {@link NotExecutedException}. */
+    record NotExecuted<T>(Reason reason, String detail, Optional<Throwable> cause) implements Failure<T> {
+
+        /** Creates a failure without a cause. */
+        public NotExecuted(Reason reason, String detail) {
+            this(reason, detail, Optional.empty());
+        }
+
+        @Override
+        public NotExecutedException exception() {
+            return new NotExecutedException(reason, detail, cause.orElse(null));
+        }
+
+        @Override
+        public String toString() {
+            return "NotExecuted[reason=" + reason + ", detail=" + detail + "]";
+        }
+    }
+
+    /** The model has rejected the request, and nothing has changed. See {@link RejectedException}. */
+    record Rejected<T>(ErrorCode errorCode, String detail, Optional<Throwable> cause) implements Failure<T> {
+
+        /** Creates a failure without a cause. */
+        public Rejected(ErrorCode errorCode, String detail) {
+            this(errorCode, detail, Optional.empty());
+        }
+
+        @Override
+        public RejectedException exception() {
+            return new RejectedException(errorCode, detail, cause.orElse(null));
+        }
+
+        @Override
+        public String toString() {
+            return "Rejected[errorCode=" + errorCode + ", detail=" + detail + "]";
+        }
+    }
+
+    /** The request may have been executed, or may yet be. See {@link OutcomeUnknownException}. */
+    record Unknown<T>(String detail, Optional<Throwable> cause) implements Failure<T> {
+
+        /** Creates a failure without a cause. */
+        public Unknown(String detail) {
+            this(detail, Optional.empty());
+        }
+
+        @Override
+        public OutcomeUnknownException exception() {
+            return new OutcomeUnknownException(detail, cause.orElse(null));
+        }
+
+        @Override
+        public String toString() {
+            return "Unknown[detail=" + detail + "]";
+        }
+    }
+
+    /** Why a request was not executed. */
     enum Reason {
         /** A limit is reached, because the group is slower than its submitters. Try again later. */
         BUSY,
@@ -52,19 +137,61 @@ public sealed interface Outcome {
         BLOCKED,
         /** The payload is larger than the group's limit. */
         TOO_LARGE,
-        /** The node is not in the group yet, or no longer. */
+        /** The node is not in the group yet, or no longer. Try again later, unless the group's state is {@link Group.State#LEFT}. */
         NOT_A_MEMBER,
-        /** The group, the abstraction or its addressed part does not exist. */
+        /** The group, the model or the addressed part of it does not exist. */
         NO_SUCH_TARGET,
-        /** The abstraction has refused the request. */
-        REFUSED
+        /** The request can't be accepted as it is. The message says why. */
+        REFUSED;
+
+        /** Whether the same request may succeed after a pause. */
+        public boolean isRetryable() {
+            return this == BUSY || this == BLOCKED || this == NOT_A_MEMBER;
+        }
     }
 
-    /** The receipt, for callers that treat every other outcome as an error. */
-    default Receipt orThrow() {
-        if (this instanceof Acknowledged a) {
-            return a.receipt();
+    /** Whether the request was executed. */
+    default boolean isDone() {
+        return this instanceof Done;
+    }
+
+    /** The error code if the model has rejected the request; otherwise empty. */
+    default Optional<ErrorCode> rejection() {
+        return this instanceof Rejected<T> rejected ? Optional.of(rejected.errorCode()) : Optional.empty();
+    }
+
+    /** Whether the model has rejected the request with this error code. */
+    default boolean isRejected(ErrorCode code) {
+        return rejection().equals(Optional.of(code));
+    }
+
+    /**
+     * Returns the result.
+     *
+     * @throws ConsortException if the request was not executed, or may not have been
+     */
+    default T orThrow() {
+        if (this instanceof Done<T> done) {
+            return done.value();
         }
-        throw new IllegalStateException(toString());
+        throw ((Failure<T>) this).exception();
+    }
+
+    /** The same outcome, with this function applied to its result if it has one. */
+    default <R> Outcome<R> map(Function<? super T, ? extends R> function) {
+        return this instanceof Done<T> done ? new Done<>(done.receipt(), function.apply(done.value())) : asFailure();
+    }
+
+    /**
+     * The same failure with another result type, for a request that depended on this one.
+     *
+     * @throws IllegalStateException if this request was executed
+     */
+    @SuppressWarnings("unchecked") // A failure holds no T.
+    default <R> Failure<R> asFailure() {
+        if (isDone()) {
+            throw new IllegalStateException("the request was executed");
+        }
+        return (Failure<R>) this;
     }
 }

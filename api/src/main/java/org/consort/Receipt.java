@@ -9,6 +9,9 @@ package org.consort;
  */
 public record Receipt(long epoch, long index) implements Comparable<Receipt> {
 
+    /** The position before the first entry. It is also the receipt of an {@link Outcome} that has no position in the log. */
+    public static final Receipt NONE = new Receipt(0, 0);
+
     @Override
     public int compareTo(Receipt other) {
         int byEpoch = Long.compare(epoch, other.epoch);

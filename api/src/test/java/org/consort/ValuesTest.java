@@ -118,19 +118,10 @@ class ValuesTest {
     }
 
     @Test
-    void an_acknowledged_outcome_gives_its_receipt_and_its_result_to_each_reader() {
-        Outcome.Acknowledged outcome = new Outcome.Acknowledged(new Receipt(1, 5), ByteBuffer.wrap(new byte[] {7}));
-
-        outcome.result().get();
-
-        assertEquals(new Receipt(1, 5), outcome.orThrow());
-        assertEquals(7, outcome.result().get());
-    }
-
-    @Test
     void the_other_outcomes_throw_what_happened() {
-        Outcome rejected = new Outcome.Rejected(Outcome.Reason.BUSY, "the queue is full; try again later");
-        Outcome unknown = new Outcome.Unknown("the node left before an answer came");
+        Outcome<Receipt> rejected =
+                new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "the queue is full; try again later");
+        Outcome<Receipt> unknown = new Outcome.Unknown<>("the node left before an answer came");
 
         assertMessage(rejected, "BUSY", "try again later");
         assertMessage(unknown, "before an answer came");
@@ -177,9 +168,9 @@ class ValuesTest {
         assertTrue(message.contains("org.consort:consort-tcp"), message);
     }
 
-    private static void assertMessage(Outcome outcome, String... words) {
+    private static void assertMessage(Outcome<Receipt> outcome, String... words) {
         String message = String.valueOf(
-                assertThrows(IllegalStateException.class, outcome::orThrow).getMessage());
+                assertThrows(ConsortException.class, outcome::orThrow).getMessage());
         for (String word : words) {
             assertTrue(message.contains(word), message);
         }

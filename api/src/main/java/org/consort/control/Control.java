@@ -2,6 +2,8 @@ package org.consort.control;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.consort.NotExecutedException;
+import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
 
 /**
@@ -17,7 +19,7 @@ import org.consort.Registration;
  * registered when this node is declared dead and rejoins: they are in force from the first change that the new incarnation
  * sees, after a {@link Handler#restore}.
  *
- * <p>While this node is not in the group's view, submissions are rejected with
+ * <p>While this node is not in the group's view, submissions fail with
  * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is being updated, with
  * {@link org.consort.Outcome.Reason#BUSY}. Handlers stay registered during an update too, and get a {@link Handler#restore}
  * after it.
@@ -49,22 +51,22 @@ public interface Control {
     /**
      * Submits a change whose type is registered at this member. Its argument is copied before the call returns.
      *
-     * @return completes on the callback thread, never exceptionally: with the decision, or with a conclusion that says that
-     *     the change was not ordered, or may have been ordered. The latter also happens when this node drops out of the
+     * @return the decision, which may be a rollback: see {@link Decision#committed}. Fails with {@link NotExecutedException} if
+     *     the change was not ordered, and with {@link OutcomeUnknownException} if it may have been. The latter also happens when this node drops out of the
      *     group before it learns of the decision. The future completes as soon as the decision is made; the handler's
      *     {@code commit} may still be running.
      */
-    CompletableFuture<Conclusion> submit(Change change);
+    CompletableFuture<Decision> submit(Change change);
 
     /**
      * Compares the histories of all members at one log position, without stopping anything. The decision has each member's
      * head as its result; a member whose head differs has {@link Result.Kind#DIVERGED}.
      */
-    CompletableFuture<Conclusion> compareHeads();
+    CompletableFuture<Decision> compareHeads();
 
     /**
      * The current history at this member: its head covers all changes, its records are those that are kept. A node that
-     * rejoins shows the last history that it knew, until it has adopted the group's state.
+     * rejoins shows the last history that it knew, until it has adopted the group's state. It is empty before the node has joined.
      */
     History history();
 

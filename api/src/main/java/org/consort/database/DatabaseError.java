@@ -1,6 +1,6 @@
 package org.consort.database;
 
-/** Why the database refused a request. Nothing of a refused request has been done, and nothing was lost. */
+/** Why the database rejected a request. Nothing of a rejected request has been done, and nothing was lost. */
 public enum DatabaseError implements org.consort.ErrorCode {
     /** There is no table of this name. */
     NO_SUCH_TABLE,

@@ -2,7 +2,7 @@ package org.consort.database;
 
 import java.util.List;
 import java.util.Optional;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
 
 /**
  * The database at this member as it was at one revision. It does not change while the log continues, and makes this member
@@ -16,7 +16,7 @@ public interface DatabaseSnapshot extends AutoCloseable {
     /**
      * A row.
      *
-     * @throws ReplyException if there is no such table
+     * @throws RejectedException if there is no such table
      * @throws IllegalStateException if the reading is closed
      */
     Optional<Row> get(String table, Key key);
@@ -25,7 +25,7 @@ public interface DatabaseSnapshot extends AutoCloseable {
      * The first rows of a range, in the order of keys. To continue, start from the last row's {@link Key#next}.
      *
      * @param limit how many at most
-     * @throws ReplyException if there is no such table
+     * @throws RejectedException if there is no such table
      * @throws IllegalStateException if the reading is closed
      * @throws IllegalArgumentException if the limit is less than 1
      */

@@ -3,7 +3,7 @@ package org.consort.database;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
 
 /**
  * What the body of a transaction reads and writes with. It reads one revision, and the transaction's own writes. Nothing is
@@ -17,14 +17,14 @@ public interface TransactionContext {
     /**
      * A row.
      *
-     * @throws ReplyException if there is no such table
+     * @throws RejectedException if there is no such table
      */
     Optional<Row> get(String table, Key key);
 
     /**
      * The first rows of a range.
      *
-     * @throws ReplyException if there is no such table
+     * @throws RejectedException if there is no such table
      */
     List<Row> scan(String table, KeyRange range, int limit);
 

@@ -3,7 +3,6 @@ package org.consort.equilibrium;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
-import org.consort.Reply;
 
 /**
  * One agreement with its name and kind, for convenience: all methods call {@link Equilibrium}. Thread-safe. It remains valid when the node rejoins
@@ -16,7 +15,7 @@ import org.consort.Reply;
 public record Agreement<T>(Equilibrium equilibrium, String name, AgreementKind<T> kind) {
 
     /** See {@link Equilibrium#open}. */
-    public CompletableFuture<Reply<Long>> open() {
+    public CompletableFuture<Long> open() {
         return equilibrium.open(name, kind);
     }
 
@@ -36,7 +35,7 @@ public record Agreement<T>(Equilibrium equilibrium, String name, AgreementKind<T
     }
 
     /** See {@link Equilibrium#freeze}. */
-    public CompletableFuture<Reply<T>> freeze() {
+    public CompletableFuture<T> freeze() {
         return equilibrium.freeze(name, kind);
     }
 

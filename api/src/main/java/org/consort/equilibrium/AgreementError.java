@@ -1,6 +1,6 @@
 package org.consort.equilibrium;
 
-/** The reason why a request was refused. A refused request has had no effect. */
+/** The reason why a request was rejected. A rejected request has had no effect. */
 public enum AgreementError implements org.consort.ErrorCode {
     /** There is no agreement of this name, or it was dropped. */
     NO_SUCH_AGREEMENT,

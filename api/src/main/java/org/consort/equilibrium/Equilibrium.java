@@ -3,9 +3,9 @@ package org.consort.equilibrium;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consort.ConsortException;
 import org.consort.Registration;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
 
 /**
  * Lets the members of a group agree on values without a lock, and without a log entry for each change. Any member can propose a value at any time.
@@ -16,31 +16,31 @@ import org.consort.ReplyException;
  *
  * <pre>{@code
  * Agreement<Double> load = equilibrium.agreement("load", new Average(0.01));
- * load.open().join().orThrow();                                 // one entry; each member may
+ * load.open().join();                                           // one entry; each member may
  * load.propose(0.7);                                            // outside the log, as often as you like
  * load.onSettled(0.01, standing -> adapt(standing.value()));    // decided, at the same place of the log everywhere
- * double agreed = load.freeze().join().orThrow();               // committed
+ * double agreed = load.freeze().join();                         // committed
  * }</pre>
  *
  * <p>A value has three states. The <em>view</em> is what this member knows now. A value is <em>settled</em> if all members of the view held it at one
  * position of the log; the next proposal revokes it. A <em>frozen</em> value is an entry of the log, and stays.
  *
- * <p>Methods that return a future do not block. The future completes on the group's callback thread, with one of the four {@link Reply replies} and
- * never exceptionally. Other methods throw {@link ReplyException} if the request is not possible, for example while the model's bundle is being
+ * <p>Methods that return a future do not block. The future completes on the group's callback thread, with the result or exceptionally with a
+ * {@link ConsortException}. Other methods throw one if the request is not possible, for example before this node has joined, or while the model's bundle is being
  * updated. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for other names, methods throw {@link IllegalArgumentException}.
  */
 public interface Equilibrium {
 
     /**
-     * Opens an agreement. If one of this name and kind exists already, nothing changes. The result is the index of the entry that opened it. Refused
+     * Opens an agreement. If one of this name and kind exists already, nothing changes. The result is the index of the entry that opened it. Rejected
      * with {@link AgreementError#KIND_DIFFERS} if the existing one has another kind or another ε.
      */
-    CompletableFuture<Reply<Long>> open(String name, AgreementKind<?> kind);
+    CompletableFuture<Long> open(String name, AgreementKind<?> kind);
 
     /** Drops an agreement with all its proposals and frozen values. The result is the index of the entry. */
-    CompletableFuture<Reply<Long>> drop(String name);
+    CompletableFuture<Long> drop(String name);
 
-    /** The agreements of the group, by name. */
+    /** The agreements of the group, by name. Empty before the node has joined. */
     Map<String, AgreementInfo> agreements();
 
     /**
@@ -49,7 +49,7 @@ public interface Equilibrium {
      * is excluded from the group and rejoins.
      *
      * @throws IllegalArgumentException if the value is not finite, or a name in it is empty or longer than 256 characters
-     * @throws ReplyException if this member knows no such agreement, if it has another kind, if the value is too large, or if its move function is not
+     * @throws RejectedException if this member knows no such agreement, if it has another kind, if the value is too large, or if its move function is not
      *     registered
      */
     <T> void propose(String name, AgreementKind<T> kind, T value);
@@ -57,7 +57,7 @@ public interface Equilibrium {
     /**
      * The status of the agreement as this member knows it now. Asks no other member. Empty if nothing was proposed.
      *
-     * @throws ReplyException if this member knows no such agreement, or it has another kind
+     * @throws RejectedException if this member knows no such agreement, or it has another kind
      */
     <T> Optional<AgreementStatus<T>> view(String name, AgreementKind<T> kind);
 
@@ -72,16 +72,16 @@ public interface Equilibrium {
     <T> Registration onSettled(String name, AgreementKind<T> kind, double epsilon, SettledListener<T> listener);
 
     /**
-     * Commits the group to the settled value, by an entry of the log. The value includes everything that this member has proposed before. The reply
-     * has the value and the receipt of the entry. Refused with {@link AgreementError#NOT_SETTLED} while members are still moving: wait for
+     * Commits the group to the settled value, by an entry of the log. The value includes everything that this member has proposed before. The result
+     * is the value; {@link #frozen} also has the receipt of the entry. Rejected with {@link AgreementError#NOT_SETTLED} while members are still moving: wait for
      * {@link #onSettled}. The agreement continues, and can be frozen again.
      */
-    <T> CompletableFuture<Reply<T>> freeze(String name, AgreementKind<T> kind);
+    <T> CompletableFuture<T> freeze(String name, AgreementKind<T> kind);
 
     /**
      * The value that was frozen last, according to the part of the log that this member has; empty if there is none.
      *
-     * @throws ReplyException if this member knows no such agreement, or it has another kind
+     * @throws RejectedException if this member knows no such agreement, or it has another kind
      */
     <T> Optional<FrozenValue<T>> frozen(String name, AgreementKind<T> kind);
 

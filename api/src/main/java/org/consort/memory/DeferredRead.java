@@ -2,32 +2,33 @@ package org.consort.memory;
 
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
 import org.consort.spi.memory.RegionView;
 
 /** A read that runs later, on another thread than the session's. */
 record DeferredRead<T>(long offset, int length, BiFunction<RegionView, StoreBuffer, T> look) {
 
     /** Runs the read, on any thread. */
-    Reply<T> done(Session session, String region, StoreBuffer seen) {
+    Outcome<T> done(Session session, String region, StoreBuffer seen) {
         try {
             // Taken before the read, which sees at least this much.
             Receipt position = session.memory().position();
             Supplier<T> looks = () -> {
                 RegionView here = session.backend().regionView(region).orElseThrow(() -> StableReader.missing(region));
                 if (offset < 0 || offset > here.sizeBytes() - length) {
-                    throw new ReplyException(new Reply.Refused<>(
+                    throw new RejectedException(
                             MemoryError.OUT_OF_RANGE,
                             "region '" + region + "' has " + here.sizeBytes() + " bytes by now, not " + length + " at "
-                                    + offset));
+                                    + offset);
                 }
                 return look.apply(here, seen);
             };
-            return new Reply.Done<>(position, StableReader.again(looks));
-        } catch (ReplyException e) {
-            return e.reply();
+            return new Outcome.Done<>(position, StableReader.again(looks));
+        } catch (ConsortException e) {
+            return e.outcome();
         }
     }
 }

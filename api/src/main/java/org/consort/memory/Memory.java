@@ -2,10 +2,11 @@ package org.consort.memory;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.consort.ConsortException;
+import org.consort.NotExecutedException;
 import org.consort.Receipt;
 import org.consort.Registration;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
 
 /**
  * Keeps regions of bytes at every member, and changes them in the order of the group's log.
@@ -14,12 +15,12 @@ import org.consort.ReplyException;
  * stays the same for as long as the group is held. Bytes are read and written by a {@link Session}:
  *
  * <pre>{@code
- * memory.create("board", 1 << 20).join().orThrow();
+ * memory.create("board", 1 << 20).join();
  * Session session = Session.on(memory);
  * Region board = session.region("board");
  * board.setLong(0, 42);                                        // plain: only this session sees it for now
  * board.setRelease(Type.INT, 8, 1);                            // one log entry contains both
- * board.getAndAdd(Type.LONG, 16, 1L).join().orThrow();         // ordered, atomic
+ * board.getAndAdd(Type.LONG, 16, 1L).join();                   // ordered, atomic
  * }</pre>
  *
  * <p>Numbers are little-endian. What each mode guarantees, and which anomalies it permits:
@@ -38,7 +39,7 @@ import org.consort.ReplyException;
  *     <td>old values; lost updates. No store buffering</td></tr>
  * <tr><td>volatile</td>
  *     <td>linearizable: sees everything that was acknowledged or read anywhere before the call</td>
- *     <td>a release; after its reply, every volatile read anywhere sees it</td>
+ *     <td>a release; after it completes, every volatile read anywhere sees it</td>
  *     <td>lost updates between a read and a write</td></tr>
  * <tr><td>compareAndSet, getAndAdd, …</td>
  *     <td colspan="2">one entry that reads and writes: linearizable and atomic</td>
@@ -49,36 +50,37 @@ import org.consort.ReplyException;
  * a newer one.
  *
  * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on the
- * group's callback thread, never exceptionally, with one of the four {@link Reply replies}. While this node is not in the
- * group's view, requests are rejected with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is
- * being updated, with {@link org.consort.Outcome.Reason#BUSY}, and reads of the replica throw {@link ReplyException}. Names
+ * group's callback thread, with the result or exceptionally with a {@link ConsortException}. A {@link RejectedException} has a
+ * {@link MemoryError}. Before this node has joined, and while it is not in the group's view, requests fail
+ * with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is
+ * being updated, with {@link org.consort.Outcome.Reason#BUSY}, and reads of the replica throw {@link NotExecutedException}, as they do before the node has joined. Names
  * have 1 to 64 characters of {@code [A-Za-z0-9._-]}; everything else throws {@link IllegalArgumentException}.
  */
 public interface Memory {
 
     /**
      * Creates a region of zeros. If a region of this name and size already exists, that one is used. Returns the index of
-     * the entry that created it. Refused with {@link MemoryError#REGION_EXISTS} if it has another size, and with
+     * the entry that created it. Rejected with {@link MemoryError#REGION_EXISTS} if it has another size, and with
      * {@link MemoryError#QUOTA} if the total size of all regions would exceed this node's setting {@code memory.limit.bytes}.
      * Memory is allocated as bytes are written, 64 KiB at a time.
      *
      * @throws IllegalArgumentException if the name is invalid, or the size not from 1 to {@link RegionInfo#SIZE_LIMIT}
      */
-    CompletableFuture<Reply<Long>> create(String region, long sizeBytes);
+    CompletableFuture<Long> create(String region, long sizeBytes);
 
     /**
      * Drops a region with everything in it. Returns the entry's index. Operations on a {@link Region} that still refers to
-     * it are refused with {@link MemoryError#NO_SUCH_REGION}.
+     * it are rejected with {@link MemoryError#NO_SUCH_REGION}.
      */
-    CompletableFuture<Reply<Long>> drop(String region);
+    CompletableFuture<Long> drop(String region);
 
-    /** The regions at this member, by name. */
+    /** The regions at this member, by name. Empty before the node has joined. */
     Map<String, RegionInfo> regions();
 
     /**
      * Waits until this many parties have arrived at a barrier. The entry of the last one lets all of them pass, at every
-     * member. A member that leaves the view or rejoins while it waits no longer counts, and neither does a party whose reply
-     * is unknown. A member can arrive several times, and counts each time. Refused with {@link MemoryError#PARTIES_DIFFER} if
+     * member. A member that leaves the view or rejoins while it waits no longer counts, and neither does a party whose outcome
+     * is unknown. A member can arrive several times, and counts each time. Rejected with {@link MemoryError#PARTIES_DIFFER} if
      * others wait there for another number of parties. To give up, cancel or complete the future itself, not one that depends on it. The party no longer counts once the log has its withdrawal, or the next arrival of this member.
      *
      * <p>{@link Session#awaitBarrier} releases what the session has written before it waits.
@@ -86,10 +88,10 @@ public interface Memory {
      * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to
      *     {@link BarrierResult#PARTIES}
      */
-    CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties);
+    CompletableFuture<BarrierResult> awaitBarrier(String name, int parties);
 
-    /** Withdraws all parties of this member that wait at a barrier: they are refused with {@link MemoryError#WITHDRAWN}. Returns the entry's index. */
-    CompletableFuture<Reply<Long>> leaveBarrier(String barrier);
+    /** Withdraws all parties of this member that wait at a barrier: they are rejected with {@link MemoryError#WITHDRAWN}. Returns the entry's index. */
+    CompletableFuture<Long> leaveBarrier(String barrier);
 
     /**
      * Notifies a listener of everything that is written to a range, in the order of the log, from now on until the
@@ -104,7 +106,7 @@ public interface Memory {
      * Completes when this member has everything that was acknowledged or read anywhere before the call. Later reads at this
      * member are no older than that.
      */
-    CompletableFuture<Reply<Receipt>> latest();
+    CompletableFuture<Receipt> latest();
 
     /** The last log entry that this member's replica contains. */
     Receipt position();

@@ -1,6 +1,6 @@
 package org.consort.memory;
 
-/** Why the memory refused a request. Nothing of a refused request has been done, and nothing was lost. */
+/** Why the memory rejected a request. Nothing of a rejected request has been done, and nothing was lost. */
 public enum MemoryError implements org.consort.ErrorCode {
     /** There is no region of this name, or it was dropped in the meantime. */
     NO_SUCH_REGION,

@@ -4,8 +4,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.RejectedException;
+import org.consort.spi.ValueFuture;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.RegionView;
 
@@ -18,7 +21,7 @@ import org.consort.spi.memory.RegionView;
  * torn, and an entry is never seen partially. A range of up to {@link #RANGE_BYTES} is read as a whole.
  *
  * <p>Access outside the region throws {@link IndexOutOfBoundsException}. If the region does not exist at this member, plain
- * access throws {@link ReplyException}, and all other modes are refused.
+ * access throws {@link RejectedException}, and all other modes fail with it.
  */
 public final class Region {
 
@@ -128,7 +131,7 @@ public final class Region {
     /**
      * Writes bytes.
      *
-     * @throws ReplyException with {@link MemoryError#LIMIT} if the write set would be larger than {@link Session#WRITE_SET_BYTES}
+     * @throws RejectedException with {@link MemoryError#LIMIT} if the write set would be larger than {@link Session#WRITE_SET_BYTES}
      */
     public void set(long offset, byte[] bytes) {
         RegionView here = at(offset, bytes.length);
@@ -139,17 +142,17 @@ public final class Region {
     // Acquire and release
 
     /** Reads this member's replica, once all earlier requests of the session are decided. */
-    public <T> CompletableFuture<Reply<T>> getAcquire(NumberType<T> type, long offset) {
+    public <T> CompletableFuture<T> getAcquire(NumberType<T> type, long offset) {
         return when(session.acquire(), number(type, offset));
     }
 
     /** The same for bytes; at most {@link #RANGE_BYTES}. */
-    public CompletableFuture<Reply<byte[]>> getAcquire(long offset, int length) {
+    public CompletableFuture<byte[]> getAcquire(long offset, int length) {
         return when(session.acquire(), bytes(offset, length));
     }
 
     /** Writes, and publishes this write and all others of the session as one entry. Returns its index. */
-    public <T> CompletableFuture<Reply<Long>> setRelease(NumberType<T> type, long offset, T value) {
+    public <T> CompletableFuture<Long> setRelease(NumberType<T> type, long offset, T value) {
         return attempt(() -> {
             set(offset, type.width(), type.bits(value));
             return session.release();
@@ -157,7 +160,7 @@ public final class Region {
     }
 
     /** The same for bytes. */
-    public CompletableFuture<Reply<Long>> setRelease(long offset, byte[] bytes) {
+    public CompletableFuture<Long> setRelease(long offset, byte[] bytes) {
         return attempt(() -> {
             set(offset, bytes);
             return session.release();
@@ -167,12 +170,12 @@ public final class Region {
     // Bounded staleness
 
     /** Reads this member's replica, once it is fresh enough. */
-    public <T> CompletableFuture<Reply<T>> get(NumberType<T> type, long offset, StalenessBound bound) {
+    public <T> CompletableFuture<T> get(NumberType<T> type, long offset, StalenessBound bound) {
         return when(session.fresh(bound), number(type, offset));
     }
 
     /** The same for bytes; at most {@link #RANGE_BYTES}. */
-    public CompletableFuture<Reply<byte[]>> get(long offset, int length, StalenessBound bound) {
+    public CompletableFuture<byte[]> get(long offset, int length, StalenessBound bound) {
         return when(session.fresh(bound), bytes(offset, length));
     }
 
@@ -182,65 +185,64 @@ public final class Region {
      * Reads the current value: linearizable, except for bytes that the session itself has written and not released, which it
      * sees as it wrote them.
      */
-    public <T> CompletableFuture<Reply<T>> getVolatile(NumberType<T> type, long offset) {
+    public <T> CompletableFuture<T> getVolatile(NumberType<T> type, long offset) {
         return when(session.latest(), number(type, offset));
     }
 
     /** The same for bytes, as a whole; at most {@link #RANGE_BYTES}. */
-    public CompletableFuture<Reply<byte[]>> getVolatile(long offset, int length) {
+    public CompletableFuture<byte[]> getVolatile(long offset, int length) {
         return when(session.latest(), bytes(offset, length));
     }
 
-    /** Writes as {@link #setRelease(Type, long, Object)} does. After the reply, every volatile read anywhere sees it. */
-    public <T> CompletableFuture<Reply<Long>> setVolatile(NumberType<T> type, long offset, T value) {
+    /** Writes as {@link #setRelease(Type, long, Object)} does. Once it completes, every volatile read anywhere sees it. */
+    public <T> CompletableFuture<Long> setVolatile(NumberType<T> type, long offset, T value) {
         return setRelease(type, offset, value);
     }
 
     /** The same for bytes. */
-    public CompletableFuture<Reply<Long>> setVolatile(long offset, byte[] bytes) {
+    public CompletableFuture<Long> setVolatile(long offset, byte[] bytes) {
         return setRelease(offset, bytes);
     }
 
     // Atomic. All publish what the session has written, before the operation and in the same entry.
 
     /** Sets the value if the current one is the expected one, bit for bit. Returns whether it was. */
-    public <T> CompletableFuture<Reply<Boolean>> compareAndSet(NumberType<T> type, long offset, T expected, T value) {
+    public <T> CompletableFuture<Boolean> compareAndSet(NumberType<T> type, long offset, T expected, T value) {
         long wanted = type.bits(expected);
         return exchangeIf(type, offset, new long[] {wanted, type.bits(value)}, bits -> bits == wanted);
     }
 
     /** Sets the value if the current one is the expected one, bit for bit. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> compareAndExchange(NumberType<T> type, long offset, T expected, T value) {
+    public <T> CompletableFuture<T> compareAndExchange(NumberType<T> type, long offset, T expected, T value) {
         return exchangeIf(type, offset, new long[] {type.bits(expected), type.bits(value)}, type::value);
     }
 
     /** Sets the value. Returns the previous one. */
-    public <T> CompletableFuture<Reply<T>> getAndSet(NumberType<T> type, long offset, T value) {
+    public <T> CompletableFuture<T> getAndSet(NumberType<T> type, long offset, T value) {
         return update(AtomicOperation.Kind.EXCHANGE, type, offset, value);
     }
 
     /** Adds. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> getAndAdd(NumberType<T> type, long offset, T delta) {
+    public <T> CompletableFuture<T> getAndAdd(NumberType<T> type, long offset, T delta) {
         return update(AtomicOperation.Kind.ADD, type, offset, delta);
     }
 
     /** Sets bits. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> getAndBitwiseOr(NumberType<T> type, long offset, T bits) {
+    public <T> CompletableFuture<T> getAndBitwiseOr(NumberType<T> type, long offset, T bits) {
         return update(AtomicOperation.Kind.OR, type, offset, bits);
     }
 
     /** Clears the bits that are not given. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> getAndBitwiseAnd(NumberType<T> type, long offset, T bits) {
+    public <T> CompletableFuture<T> getAndBitwiseAnd(NumberType<T> type, long offset, T bits) {
         return update(AtomicOperation.Kind.AND, type, offset, bits);
     }
 
     /** Flips bits. Returns the previous value. */
-    public <T> CompletableFuture<Reply<T>> getAndBitwiseXor(NumberType<T> type, long offset, T bits) {
+    public <T> CompletableFuture<T> getAndBitwiseXor(NumberType<T> type, long offset, T bits) {
         return update(AtomicOperation.Kind.XOR, type, offset, bits);
     }
 
-    private <R> CompletableFuture<Reply<R>> exchangeIf(
-            NumberType<?> type, long offset, long[] bits, Function<Long, R> value) {
+    private <R> CompletableFuture<R> exchangeIf(NumberType<?> type, long offset, long[] bits, Function<Long, R> value) {
         checkAligned(type, offset);
         return attempt(() -> session.publish(
                 Optional.of(new AtomicOperation(
@@ -253,8 +255,7 @@ public final class Region {
                 value));
     }
 
-    private <T> CompletableFuture<Reply<T>> update(
-            AtomicOperation.Kind kind, NumberType<T> type, long offset, T operand) {
+    private <T> CompletableFuture<T> update(AtomicOperation.Kind kind, NumberType<T> type, long offset, T operand) {
         checkAligned(type, offset);
         return attempt(() -> session.publish(
                 Optional.of(
@@ -273,11 +274,11 @@ public final class Region {
         return at(offset, type.width()).id();
     }
 
-    private static <T> CompletableFuture<Reply<T>> attempt(Supplier<CompletableFuture<Reply<T>>> request) {
+    private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> request) {
         try {
             return request.get();
-        } catch (ReplyException e) {
-            return CompletableFuture.completedFuture(e.reply());
+        } catch (ConsortException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 
@@ -345,9 +346,10 @@ public final class Region {
     }
 
     /** Reads later, on another thread, with everything that the session has written until now. */
-    private <T> CompletableFuture<Reply<T>> when(CompletableFuture<? extends Reply<?>> ready, DeferredRead<T> read) {
+    private <T> CompletableFuture<T> when(CompletableFuture<Receipt> ready, DeferredRead<T> read) {
         StoreBuffer seen = seen(read);
-        return ready.thenApply(reply -> reply.isDone() ? read.done(session, name, seen) : reply.missed());
+        return ValueFuture.of(Outcome.of(ready)
+                .thenApply(reply -> reply.isDone() ? read.done(session, name, seen) : reply.asFailure()));
     }
 
     private StoreBuffer seen(DeferredRead<?> read) {
@@ -355,7 +357,7 @@ public final class Region {
         try {
             RegionView here = at(read.offset(), read.length());
             return now.isEmpty() ? new StoreBuffer() : now.part(here.id(), read.offset(), read.length());
-        } catch (ReplyException e) {
+        } catch (ConsortException e) {
             // The region may exist when the read runs. It may be the one that was here last, with the session's writes
             // to it.
             return now.isEmpty() ? new StoreBuffer() : now.part(area.id(), read.offset(), read.length());

@@ -9,9 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
+import org.consort.spi.ValueFuture;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.ReleasedWrites;
@@ -22,8 +23,8 @@ import org.consort.spi.memory.ReleasedWrites;
  * one thread at a time; its futures complete on the callback thread.
  *
  * <p>The write set belongs to the session alone. It survives views, rejoins and updates of the model's bundle, and ends with
- * the process; nothing in it was promised to anybody. A release gets one of four replies. Done: every member has it, as one
- * entry. Refused or rejected: no member has it, and it stays in the write set, for another attempt or for {@link #discard}.
+ * the process; nothing in it was promised to anybody. A release has three outcomes. Done: every member has it, as one
+ * entry. Rejected or not executed: no member has it, and it stays in the write set, for another attempt or for {@link #discard}.
  * Unknown: it is no longer in the write set; read to find out whether it was applied.
  *
  * <p>The log has the requests of a session in the order in which the session made them. There is no need to wait for replies
@@ -85,39 +86,41 @@ public final class Session {
     }
 
     /** Publishes the write set as one entry, and returns its index. If there is nothing to publish, no entry is needed. */
-    public CompletableFuture<Reply<Long>> release() {
+    public CompletableFuture<Long> release() {
         absorb();
-        return own.waiting().isEmpty()
-                ? acquire().thenApply(Session::index)
-                : publish(Optional.empty(), nothing -> 0L).thenApply(Session::index);
+        return ValueFuture.of(
+                own.waiting().isEmpty()
+                        ? Outcome.of(acquire()).thenApply(Session::index)
+                        : Outcome.of(publish(Optional.empty(), nothing -> 0L)).thenApply(Session::index));
     }
 
     /** Completes when all earlier requests of this session are decided. Later reads are not older than that. */
-    public CompletableFuture<Reply<Receipt>> acquire() {
-        return ordered().thenApply(decided -> here(memory.position()));
+    public CompletableFuture<Receipt> acquire() {
+        return ValueFuture.of(ordered().thenApply(decided -> here(memory.position())));
     }
 
     /**
      * Completes when this member has everything that was acknowledged or read anywhere before the call, and all earlier
      * requests of this session are decided.
      */
-    public CompletableFuture<Reply<Receipt>> latest() {
+    public CompletableFuture<Receipt> latest() {
         long nanos = nanoTime.getAsLong();
         CompletableFuture<?> ordered = ordered();
-        CompletableFuture<Reply<Receipt>> latest =
-                ordered.isDone() ? memory.latest() : ordered.thenCompose(decided -> memory.latest());
-        return latest.thenApply(reply -> {
-            if (reply instanceof Reply.Done<Receipt> done) {
+        CompletableFuture<Outcome<Receipt>> latest = ordered.isDone()
+                ? Outcome.of(memory.latest())
+                : ordered.thenCompose(decided -> Outcome.of(memory.latest()));
+        return ValueFuture.of(latest.thenApply(reply -> {
+            if (reply instanceof Outcome.Done<Receipt> done) {
                 confirm(new Confirmed(true, done.receipt().index(), nanos));
             }
             return reply;
-        });
+        }));
     }
 
     /** Completes when this member's data is fresh enough: at once, if it already is. */
-    public CompletableFuture<Reply<Receipt>> fresh(StalenessBound bound) {
+    public CompletableFuture<Receipt> fresh(StalenessBound bound) {
         Receipt position = memory.position();
-        return isMet(bound, position) ? CompletableFuture.completedFuture(here(position)) : latest();
+        return isMet(bound, position) ? ValueFuture.of(CompletableFuture.completedFuture(here(position))) : latest();
     }
 
     /**
@@ -126,7 +129,7 @@ public final class Session {
      *
      * @throws IllegalArgumentException if the name or the number of parties is invalid; then nothing is released
      */
-    public CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties) {
+    public CompletableFuture<BarrierResult> awaitBarrier(String name, int parties) {
         if (!BARRIER_NAME.matcher(name).matches() || parties < 1 || parties > BarrierResult.PARTIES) {
             throw new IllegalArgumentException("barrier '" + name + "' of " + parties + " parties: use 1 to "
                     + BarrierResult.PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
@@ -137,14 +140,14 @@ public final class Session {
                 arrival.cancel(false);
             }
         });
-        CompletableFuture<Reply<Long>> release = release();
+        CompletableFuture<Outcome<Long>> release = Outcome.of(release());
         if (release.isDone() && release.join().isDone()) {
             return memory.awaitBarrier(name, parties);
         }
-        CompletableFuture<Reply<BarrierResult>> passed = release.newIncompleteFuture();
+        CompletableFuture<Outcome<BarrierResult>> passed = release.newIncompleteFuture();
         var unused = release.thenAccept(released -> {
                     if (!released.isDone()) {
-                        passed.complete(released.map(index -> new BarrierResult(index, 0)));
+                        passed.complete(released.asFailure());
                     } else if (!passed.isDone()) {
                         arrive(name, parties, passed);
                     }
@@ -154,11 +157,11 @@ public final class Session {
                         passed.completeExceptionally(failure);
                     }
                 });
-        return passed;
+        return ValueFuture.of(passed);
     }
 
-    private void arrive(String name, int parties, CompletableFuture<Reply<BarrierResult>> passed) {
-        CompletableFuture<Reply<BarrierResult>> arrival = memory.awaitBarrier(name, parties);
+    private void arrive(String name, int parties, CompletableFuture<Outcome<BarrierResult>> passed) {
+        CompletableFuture<Outcome<BarrierResult>> arrival = Outcome.of(memory.awaitBarrier(name, parties));
         arrivals.put(passed, arrival);
         var unused = arrival.thenAccept(passed::complete);
         var unusedToo = passed.whenComplete((reply, gaveUp) -> {
@@ -210,24 +213,24 @@ public final class Session {
         if (own.cost() + more > WRITE_SET_BYTES) {
             own.absorb();
             if (own.cost() + more > WRITE_SET_BYTES) {
-                throw new ReplyException(new Reply.Refused<>(
+                throw new RejectedException(
                         MemoryError.LIMIT,
                         "the session has written " + own.cost()
                                 + " bytes that are not released, or not yet decided, and " + bytes
-                                + " more would be too many: release, and wait for the reply"));
+                                + " more would be too many: release, and wait for the reply");
             }
         }
         clean = false;
     }
 
     /** Publishes the write set, with an atomic operation after it. */
-    <T> CompletableFuture<Reply<T>> publish(Optional<AtomicOperation> atomic, Function<Long, T> value) {
+    <T> CompletableFuture<T> publish(Optional<AtomicOperation> atomic, Function<Long, T> value) {
         absorb();
         PendingRelease publication = own.publish(atomic);
         clean = false;
-        CompletableFuture<Reply<Long>> reply;
+        CompletableFuture<Outcome<Long>> reply;
         try {
-            reply = backend.publish(publication);
+            reply = Outcome.of(backend.publish(publication));
         } catch (RuntimeException e) {
             publication.settle(ReleasedWrites.Fate.RETURNED);
             throw e;
@@ -239,7 +242,7 @@ public final class Session {
             // Rejected before it was submitted, for example while the model's bundle is being updated.
             publication.settle(ReleasedWrites.Fate.RETURNED);
         }
-        return reply.thenApply(told -> told.map(value));
+        return ValueFuture.of(reply.thenApply(told -> told.map(value)));
     }
 
     /** Completes when all requests of this session are decided. */
@@ -270,14 +273,14 @@ public final class Session {
         }
     }
 
-    private static Reply<Receipt> here(Receipt position) {
-        return new Reply.Done<>(position, position);
+    private static Outcome<Receipt> here(Receipt position) {
+        return new Outcome.Done<>(position, position);
     }
 
     /** The reply with the index at which the request was executed. */
-    static Reply<Long> index(Reply<?> reply) {
-        return reply instanceof Reply.Done<?> done
-                ? new Reply.Done<>(done.receipt(), done.receipt().index())
-                : reply.map(never -> 0L);
+    static Outcome<Long> index(Outcome<?> reply) {
+        return reply instanceof Outcome.Done<?> done
+                ? new Outcome.Done<>(done.receipt(), done.receipt().index())
+                : reply.asFailure();
     }
 }

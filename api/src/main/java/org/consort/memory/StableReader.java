@@ -2,8 +2,7 @@ package org.consort.memory;
 
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
 import org.consort.spi.memory.RegionView;
 
 /** Reads a region's bytes repeatedly, until it has seen them as of one log position. */
@@ -99,11 +98,11 @@ final class StableReader {
     private static final Ended ENDED = new Ended();
 
     /** The exception for a region that does not exist. */
-    static ReplyException missing(String region) {
-        return new ReplyException(new Reply.Refused<>(
+    static RejectedException missing(String region) {
+        return new RejectedException(
                 MemoryError.NO_SUCH_REGION,
                 "there is no region '" + region
                         + "' at this member: create it with its size; this waits until it exists here, no"
-                        + " matter who creates it"));
+                        + " matter who creates it");
     }
 }

@@ -3,13 +3,15 @@ package org.consort.scheduler;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consort.ConsortException;
+import org.consort.RejectedException;
 
 /**
  * Runs commands at the members of a group, and keeps their results for as long as the group exists.
  *
  * <p>An OSGi service with the property {@code consort.group}, at each node that has a configuration {@code org.consort.scheduler-NAME.cfg}. All
- * members give the same answers. No method blocks. A future that fails does so with a {@link SchedulerException}, which says whether anything was
- * done.
+ * members give the same answers. No method blocks. A future that fails does so with a {@link ConsortException}, which says whether anything was
+ * done. A {@link RejectedException} has a {@link SchedulerError}.
  */
 public interface Scheduler {
 

@@ -2,9 +2,9 @@ package org.consort.service;
 
 /**
  * The service executed the call and threw an exception that the method does not declare, or whose class has no constructor with a message. The
- * call's effects before that are not undone.
+ * call's effects before that are not undone. It stands for the service's own exception, so it is not a {@link org.consort.ConsortException}.
  */
-public final class ServiceInvocationException extends ServiceException {
+public final class ServiceInvocationException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
     private final String type;

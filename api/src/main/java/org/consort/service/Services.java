@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consort.NotExecutedException;
+import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
@@ -104,7 +106,7 @@ public interface Services {
      */
     Registration watch(Consumer<Map<String, ServiceInfo>> listener);
 
-    /** The services that this member knows, by name. */
+    /** The services that this member knows, by name. Empty before the node has joined. */
     Map<String, ServiceInfo> list();
 
     /** The default encoding of arguments and results. */

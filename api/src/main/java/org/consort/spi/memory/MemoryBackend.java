@@ -2,8 +2,7 @@ package org.consort.spi.memory;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.NotExecutedException;
 
 /** The operations that a session needs. Every {@link org.consort.memory.Memory} also implements this interface. Thread-safe. */
 public interface MemoryBackend {
@@ -11,7 +10,7 @@ public interface MemoryBackend {
     /**
      * Returns this member's replica of a region, or empty if the region does not exist here.
      *
-     * @throws ReplyException while the model's bundle is being updated, or while this node receives the group's state and
+     * @throws NotExecutedException before this node has joined, while the model's bundle is being updated, or while this node receives the group's state and
      *     has freed its old state to make room
      */
     Optional<RegionView> regionView(String region);
@@ -22,5 +21,5 @@ public interface MemoryBackend {
      *
      * @return the bits of the number before the atomic operation, or 0 if there is no such operation
      */
-    CompletableFuture<Reply<Long>> publish(ReleasedWrites writes);
+    CompletableFuture<Long> publish(ReleasedWrites writes);
 }

@@ -1,6 +1,8 @@
 package org.consort.spi.model;
 
 import java.util.Map;
+import org.consort.Group;
+import org.consort.Outcome;
 
 /**
  * The instance of a model for one group on one node, created by {@link org.consort.Node#join}. It provides the API object that users hold,
@@ -8,7 +10,7 @@ import java.util.Map;
  * group's state. The model should hide this from its users as far as possible.
  *
  * <p>Users' registrations stay in effect: each new machine applies them from its first entry on. Requests never wait while no machine is in
- * the group. Submissions are then rejected with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
+ * the group. Submissions then fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  *
  * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state that the old one has
  * saved, and gets none of its objects. If the type of the API is an interface, users keep the objects that they have. The host repeats
@@ -44,5 +46,15 @@ public interface Model {
      */
     default Map<String, Object> detach() {
         return Map.of();
+    }
+
+    /** The failure of a request that was made before this node has joined the group for the first time. */
+    static <T> Outcome.NotExecuted<T> notJoined(Group group) {
+        String advice = group.state() == Group.State.LEFT
+                ? "it has given up, so join again"
+                : "wait for it with group.joined().join() before the first request";
+        return new Outcome.NotExecuted<>(
+                Outcome.Reason.NOT_A_MEMBER,
+                "this node has not joined group '" + group.name() + "' yet (" + group.stateDetail() + "): " + advice);
     }
 }

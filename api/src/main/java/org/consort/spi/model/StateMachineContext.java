@@ -7,6 +7,7 @@ import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.Receipt;
 
 /**
  * The services that the host offers to a model's state machine during one incarnation of the member. All methods may be called from any thread, and
@@ -22,18 +23,20 @@ public interface StateMachineContext {
      * Submits an entry for this model. See {@link Group#submit}.
      *
      * @param payload copied before the call returns
+     * @return completes on the callback thread, never exceptionally. The value is the read-only response of this member's state machine, and is
+     *     empty if there is none. {@link org.consort.spi.ValueFuture} turns such a future into one for users
      */
-    CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level);
+    CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level);
 
     /**
      * Calls back when this member has applied everything that the group had acknowledged at any member before this call. What the machine reads from
      * its state during the callback is linearizable. See {@link Group#readPoint} for the outcomes. While the machine is being replaced by an update,
-     * the outcome is a rejection with {@link Outcome.Reason#BUSY}.
+     * the request fails with {@link Outcome.Reason#BUSY}.
      *
-     * @param then called once: on the group's thread if the outcome is acknowledged; for a rejection on the callback thread, or at once on the
+     * @param then called once: on the group's thread if the outcome is done; for a failure on the callback thread, or at once on the
      *     calling thread
      */
-    void readPoint(Consumer<Outcome> then);
+    void readPoint(Consumer<Outcome<Receipt>> then);
 
     /**
      * Submits this member's answer to a vote that an entry of the log has opened. {@link StateMachine#tallied} reports the answers to all members, in

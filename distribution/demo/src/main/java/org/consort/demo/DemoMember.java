@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Registration;
 import org.consort.View;
 import org.consort.control.Change;
-import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
 import org.consort.control.HistoryHead;
@@ -135,16 +135,16 @@ public final class DemoMember implements GroupListener {
     private void submit(String token, int number, byte[] line) {
         MemberId self = group.self();
         long began = System.nanoTime();
-        var unused = control.submit(Change.of(TYPE, TextState.argument(number, line)))
+        var unused = Outcome.of(control.submit(Change.of(TYPE, TextState.argument(number, line))))
                 .thenAccept(conclusion -> {
                     long micros = (System.nanoTime() - began) / 1000;
-                    if (conclusion instanceof Conclusion.Decided decided) {
-                        Decision.Outcome outcome = decided.decision().outcome();
+                    if (conclusion instanceof Outcome.Done<Decision> decided) {
+                        Decision.Outcome outcome = decided.value().outcome();
                         link.send(
                                 outcome == Decision.Outcome.COMMITTED
                                         ? "done " + token + " " + number + " " + micros
                                         : "rejected " + token + " " + number + " " + outcome);
-                    } else if (conclusion instanceof Conclusion.Rejected rejected) {
+                    } else if (conclusion instanceof Outcome.NotExecuted<?> rejected) {
                         link.send("rejected " + token + " " + number + " " + rejected.reason());
                     } else {
                         link.send("unknown " + token + " " + number + " " + self);
@@ -153,7 +153,8 @@ public final class DemoMember implements GroupListener {
     }
 
     private void change(String protocol) {
-        var unused = group.changeStack(ProtocolStack.of(protocol)).thenAccept(outcome -> link.send("stack " + outcome));
+        var unused = Outcome.of(group.changeStack(ProtocolStack.of(protocol)))
+                .thenAccept(outcome -> link.send("stack " + outcome));
     }
 
     /**

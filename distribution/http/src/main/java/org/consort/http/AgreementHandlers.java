@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.consort.Outcome;
 import org.consort.Registration;
-import org.consort.Reply;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.AgreementKind;
@@ -173,21 +173,18 @@ final class AgreementHandlers {
         return ApiResponse.later(request.inTime(freezing.result()).thenApply(AgreementHandlers::frozen), () -> {});
     }
 
-    private static <T> ApiResponse frozen(Reply<T> reply) {
-        Reply.Done<T> done = Replies.done(reply);
+    private static <T> ApiResponse frozen(Outcome<T> reply) {
+        Outcome.Done<T> done = Replies.done(reply);
         return ApiResponse.acked(done.receipt(), Map.of("value", done.value()));
     }
 
     /** Freezes an agreement when its members have settled, or refuses at the deadline. */
     private record Freezing<T>(Equilibrium equilibrium, String name, AgreementKind<T> kind, long deadlineNanos) {
 
-        CompletableFuture<Reply<T>> result() {
-            return equilibrium.freeze(name, kind).thenCompose(reply -> {
+        CompletableFuture<Outcome<T>> result() {
+            return Outcome.of(equilibrium.freeze(name, kind)).thenCompose(reply -> {
                 long left = deadlineNanos - System.nanoTime();
-                return left > 0
-                                && reply.refusal()
-                                        .filter(AgreementError.NOT_SETTLED::equals)
-                                        .isPresent()
+                return left > 0 && reply.isRejected(AgreementError.NOT_SETTLED)
                         ? settled(left).thenCompose(settled -> result())
                         : CompletableFuture.completedFuture(reply);
             });

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import org.consort.control.Change;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
 import org.consort.control.History;
@@ -76,14 +75,9 @@ final class ControlHandlers {
                 rule(fields.textIf("rule").orElse("all")),
                 fields.millis("limitMillis").orElse(limit(request)),
                 fields.flag("ejectOnMismatch")));
-        Conclusion conclusion =
-                request.await(request.model(Control.class).submit(change)).orElseThrow(() -> Refusals.late(request));
-        if (conclusion instanceof Conclusion.Rejected no) {
-            throw Refusals.rejected(no.reason(), no.detail());
-        } else if (conclusion instanceof Conclusion.Unknown unknown) {
-            throw Refusals.unknown(unknown.detail());
-        }
-        Decision decision = conclusion.orThrow();
+        Decision decision = Replies.done(
+                        request, () -> request.model(Control.class).submit(change))
+                .value();
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("decision", decision.outcome());
         facts.put("decidedAt", decision.decidedAt());

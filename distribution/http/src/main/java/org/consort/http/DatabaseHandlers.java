@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
@@ -64,7 +64,7 @@ final class DatabaseHandlers {
         return acked(Replies.done(request, () -> database.create(request.variable("table"), quota)));
     }
 
-    private static ApiResponse acked(Reply.Done<Long> done) {
+    private static ApiResponse acked(Outcome.Done<Long> done) {
         return ApiResponse.acked(done.receipt(), Map.of("revision", done.value()));
     }
 
@@ -160,7 +160,7 @@ final class DatabaseHandlers {
         Transaction transaction = request.ask(() -> TransactionJson.transaction(request.fields()));
         transaction.steps().forEach(step -> protectJobs(request, step.table()));
         Database database = request.model(Database.class);
-        Reply.Done<CommitResult> done = Replies.done(request, () -> database.submit(transaction));
+        Outcome.Done<CommitResult> done = Replies.done(request, () -> database.submit(transaction));
         List<Object> rows = new ArrayList<>();
         done.value()
                 .rows()

@@ -62,10 +62,10 @@ final class EventBuffer implements GroupListener {
      * Handles the result of a read point that was requested after this began to listen. If it has a receipt, the buffer
      * has all events after that. Returns whether it is known from where on the buffer is complete.
      */
-    boolean heardFrom(Outcome outcome) {
+    boolean heardFrom(Outcome<Receipt> outcome) {
         lock.lock();
         try {
-            if (complete.isEmpty() && outcome instanceof Outcome.Acknowledged here) {
+            if (complete.isEmpty() && outcome instanceof Outcome.Done<Receipt> here) {
                 complete = Optional.of(here.receipt());
                 last = here.receipt();
             }

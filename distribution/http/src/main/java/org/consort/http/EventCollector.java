@@ -8,6 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Message;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Registration;
 import org.consort.View;
@@ -78,7 +79,7 @@ final class EventCollector implements GroupListener {
             heard = CompletableFuture.completedFuture(false);
         }
         if (heard.isDone() && !heard.join()) {
-            heard = group.readPoint().thenApply(events::heardFrom);
+            heard = Outcome.of(group.readPoint()).thenApply(events::heardFrom);
         }
         return heard;
     }

@@ -89,7 +89,8 @@ final class EventStreams {
         Receipt end = events.last();
         // This node may only lag behind the one that the client comes from.
         if (isBeyond(at, end)
-                && request.await(request.group().readPoint()).orElse(null) instanceof Outcome.Acknowledged point) {
+                && request.await(Outcome.of(request.group().readPoint())).orElse(null)
+                        instanceof Outcome.Done<Receipt> point) {
             end = new Receipt(
                     request.group().epoch(),
                     Math.max(point.receipt().index(), events.last().index()));

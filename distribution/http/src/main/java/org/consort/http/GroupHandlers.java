@@ -5,10 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.Group;
 import org.consort.Message;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.consort.View;
 
 /** Groups, their stacks, and messages to them. */
@@ -64,20 +65,11 @@ final class GroupHandlers {
     private static ApiResponse submit(ApiRequest request) throws InterruptedException {
         Optional<String> id = request.query().text("id").map(GroupHandlers::checked);
         ByteBuffer message = ByteBuffer.wrap(request.bytes());
-        Optional<Outcome> outcome = request.await(
-                id.isPresent()
-                        ? request.group().submit(message, id.get())
-                        : request.group().submit(message));
-        if (outcome.isEmpty()) {
-            throw Refusals.late(request);
-        }
-        if (outcome.get() instanceof Outcome.Rejected no) {
-            throw Refusals.rejected(no.reason(), no.detail());
-        }
-        if (outcome.get() instanceof Outcome.Unknown unknown) {
-            throw Refusals.unknown(unknown.detail());
-        }
-        return ApiResponse.acked(outcome.get().orThrow(), Map.of());
+        Group group = request.group();
+        return ApiResponse.acked(
+                Replies.done(request, () -> id.isPresent() ? group.submit(message, id.get()) : group.submit(message))
+                        .value(),
+                Map.of());
     }
 
     private static String checked(String id) {
@@ -113,20 +105,20 @@ final class GroupHandlers {
 
     private static ApiResponse changeStack(ApiRequest request) throws InterruptedException {
         ProtocolStack stack = permittedStack(request);
-        StackOutcome outcome =
-                request.await(request.group().changeStack(stack)).orElseThrow(() -> Refusals.late(request));
-        if (outcome instanceof StackOutcome.Changed changed) {
+        Outcome<StackChangeResult> outcome =
+                request.await(Outcome.of(request.group().changeStack(stack))).orElseThrow(() -> Refusals.late(request));
+        if (outcome instanceof Outcome.Done<StackChangeResult> changed) {
             Map<String, Object> facts = new LinkedHashMap<>();
             facts.put("outcome", "changed");
-            facts.put("epoch", changed.epoch());
-            facts.put("lastIndex", changed.lastIndex());
+            facts.put("epoch", changed.value().epoch());
+            facts.put("lastIndex", changed.value().lastIndex());
             return ApiResponse.of(facts);
         }
-        if (outcome instanceof StackOutcome.Refused refused) {
-            throw new Problem(Problem.CONFLICT, "rejected", "nothing was changed: " + refused.why())
+        if (outcome instanceof Outcome.NotExecuted<?> refused) {
+            throw new Problem(Problem.CONFLICT, "rejected", "nothing was changed: " + refused.detail())
                     .with("outcome", "rejected")
                     .with("reason", Outcome.Reason.REFUSED);
         }
-        throw Refusals.unknown(((StackOutcome.Unknown) outcome).why());
+        throw Refusals.unknown(((Outcome.Unknown<?>) outcome).detail());
     }
 }

@@ -11,10 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.consort.ConsortException;
+import org.consort.NotExecutedException;
+import org.consort.OutcomeUnknownException;
+import org.consort.RejectedException;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.Scheduler;
-import org.consort.scheduler.SchedulerException;
+import org.consort.scheduler.SchedulerError;
 
 /** Jobs of the group's scheduler: commands that run at its members. */
 final class JobHandlers {
@@ -95,8 +99,8 @@ final class JobHandlers {
     }
 
     private static Problem none(String id) {
-        return refused(new SchedulerException(
-                SchedulerException.Reason.NO_SUCH_JOB, "job '" + id + "' does not exist or has expired"));
+        return refused(
+                new RejectedException(SchedulerError.NO_SUCH_JOB, "job '" + id + "' does not exist or has expired"));
     }
 
     private static ApiResponse output(ApiRequest request) throws InterruptedException {
@@ -181,18 +185,20 @@ final class JobHandlers {
         if (failure instanceof Problem || failure instanceof CancellationException) {
             return Problem.of(failure);
         }
-        if (!(failure instanceof SchedulerException no)) {
+        if (!(failure instanceof ConsortException no)) {
             throw new IllegalStateException("the scheduler failed: " + failure, failure);
         }
-        String detail = String.valueOf(no.getMessage());
-        return switch (no.reason()) {
-            case NO_SUCH_JOB, ID_TAKEN -> Refusals.refused(no.reason().name(), detail);
-            case FULL, UNAVAILABLE ->
-                new Problem(Problem.UNAVAILABLE, "rejected", "not executed: " + detail)
-                        .with("outcome", "rejected")
-                        .with("reason", no.reason())
-                        .later();
-            case UNKNOWN -> Refusals.unknown(detail);
-        };
+        if (no instanceof OutcomeUnknownException) {
+            return Refusals.unknown(no.detail());
+        }
+        String reason =
+                no instanceof RejectedException rejected ? rejected.errorCode().name() : "UNAVAILABLE";
+        if (no instanceof NotExecutedException || no.outcome().isRejected(SchedulerError.FULL)) {
+            return new Problem(Problem.UNAVAILABLE, "rejected", "not executed: " + no.detail())
+                    .with("outcome", "rejected")
+                    .with("reason", reason)
+                    .later();
+        }
+        return Refusals.refused(reason, no.detail());
     }
 }

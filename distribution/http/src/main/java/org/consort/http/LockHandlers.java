@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
@@ -69,12 +69,12 @@ final class LockHandlers {
                 Optional.empty()));
         request.scopes().forEach(scope -> DatabaseHandlers.protectJobs(apiRequest, scope.table()));
         Database database = apiRequest.model(Database.class);
-        CompletableFuture<Reply<LockHandle>> locked = apiRequest.ask(() -> database.lock(request));
+        CompletableFuture<Outcome<LockHandle>> locked = Outcome.of(apiRequest.ask(() -> database.lock(request)));
         return ApiResponse.later(
                 apiRequest.inTime(locked).thenApply(LockHandlers::granted), () -> release(database, locked));
     }
 
-    private static ApiResponse granted(Reply<LockHandle> reply) {
+    private static ApiResponse granted(Outcome<LockHandle> reply) {
         LockHandle grant = Replies.done(reply).value();
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("lock", grant.lock());
@@ -83,10 +83,10 @@ final class LockHandlers {
     }
 
     /** The client has disconnected, so it will never release the lock. */
-    private static void release(Database database, CompletableFuture<Reply<LockHandle>> locked) {
+    private static void release(Database database, CompletableFuture<Outcome<LockHandle>> locked) {
         if (!locked.cancel(false)
                 && !locked.isCompletedExceptionally()
-                && locked.join() instanceof Reply.Done<LockHandle> granted) {
+                && locked.join() instanceof Outcome.Done<LockHandle> granted) {
             var unused = database.unlock(granted.value());
         }
     }

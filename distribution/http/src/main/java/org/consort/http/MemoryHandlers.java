@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.NumberType;
 import org.consort.memory.Region;
@@ -80,7 +80,7 @@ final class MemoryHandlers {
         Region region = region(request);
         int bytes = (int) Math.max(0, Math.min(length.get(), Integer.MAX_VALUE));
         boolean local = request.isLocal();
-        Reply.Done<byte[]> read = Replies.done(
+        Outcome.Done<byte[]> read = Replies.done(
                 request, () -> local ? region.getAcquire(offset, bytes) : region.getVolatile(offset, bytes));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("receipt", GroupJson.receipt(read.receipt()));
@@ -92,7 +92,7 @@ final class MemoryHandlers {
             throws InterruptedException {
         Region region = region(request);
         boolean local = request.isLocal();
-        Reply.Done<T> read =
+        Outcome.Done<T> read =
                 Replies.done(request, () -> local ? region.getAcquire(type, offset) : region.getVolatile(type, offset));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("receipt", GroupJson.receipt(read.receipt()));
@@ -133,7 +133,7 @@ final class MemoryHandlers {
         long offset = fields.number("offset");
         T expected = value(type, fields, "expected");
         T value = value(type, fields, "value");
-        Reply.Done<T> before = Replies.done(request, () -> region.compareAndExchange(type, offset, expected, value));
+        Outcome.Done<T> before = Replies.done(request, () -> region.compareAndExchange(type, offset, expected, value));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("swapped", type.bits(before.value()) == type.bits(expected));
         facts.put("before", before.value());
@@ -149,7 +149,7 @@ final class MemoryHandlers {
         Region region = region(request);
         long offset = fields.number("offset");
         T value = value(type, fields, "value");
-        Reply.Done<T> before = Replies.done(request, () -> region.getAndAdd(type, offset, value));
+        Outcome.Done<T> before = Replies.done(request, () -> region.getAndAdd(type, offset, value));
         return ApiResponse.acked(before.receipt(), Map.of("before", before.value()));
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.Receipt;
 
 /**
  * Measures the latency of a linearizable read several times a second while there are watchers: from the request until this member has everything that
@@ -57,13 +58,13 @@ final class ReadProbe {
 
     private void ask() {
         long asked = System.nanoTime();
-        group.readPoint().thenAccept(outcome -> answered(outcome, System.nanoTime() - asked));
+        Outcome.of(group.readPoint()).thenAccept(outcome -> answered(outcome, System.nanoTime() - asked));
     }
 
-    private void answered(Outcome outcome, long nanos) {
+    private void answered(Outcome<Receipt> outcome, long nanos) {
         lock.lock();
         try {
-            if (outcome instanceof Outcome.Acknowledged && count < MOST) {
+            if (outcome instanceof Outcome.Done && count < MOST) {
                 micros[count++] = nanos / 1000;
             }
             running = System.nanoTime() - wantedUntilNanos < 0;

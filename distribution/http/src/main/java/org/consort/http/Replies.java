@@ -2,45 +2,46 @@ package org.consort.http;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 
-/** Waits for the replies of models. */
+/** Waits for the outcomes of requests, and turns failures into problems. */
 final class Replies {
 
     private Replies() {}
 
     /**
-     * Returns the reply to a request.
+     * Returns the result of a request, with its receipt.
      *
      * @throws Problem if the request was not carried out, or if that is unknown
      */
-    static <T> Reply.Done<T> done(ApiRequest apiRequest, Supplier<CompletableFuture<Reply<T>>> request)
+    static <T> Outcome.Done<T> done(ApiRequest apiRequest, Supplier<CompletableFuture<T>> request)
             throws InterruptedException {
         try {
-            return done(apiRequest.await(apiRequest.ask(request)).orElseThrow(() -> Refusals.late(apiRequest)));
-        } catch (ReplyException e) {
-            return done(e.reply());
+            return done(
+                    apiRequest.await(Outcome.of(apiRequest.ask(request))).orElseThrow(() -> Refusals.late(apiRequest)));
+        } catch (ConsortException e) {
+            return done(e.outcome());
         }
     }
 
-    static <T> Reply.Done<T> done(Reply<T> reply) {
-        if (reply instanceof Reply.Done<T> done) {
+    static <T> Outcome.Done<T> done(Outcome<T> reply) {
+        if (reply instanceof Outcome.Done<T> done) {
             return done;
-        } else if (reply instanceof Reply.Refused<T> no) {
-            throw Refusals.refused(no.reason().name(), no.detail());
-        } else if (reply instanceof Reply.Rejected<T> no) {
+        } else if (reply instanceof Outcome.Rejected<T> no) {
+            throw Refusals.refused(no.errorCode().name(), no.detail());
+        } else if (reply instanceof Outcome.NotExecuted<T> no) {
             throw Refusals.rejected(no.reason(), no.detail());
         }
-        throw Refusals.unknown(((Reply.Unknown<T>) reply).detail());
+        throw Refusals.unknown(((Outcome.Unknown<T>) reply).detail());
     }
 
-    /** Returns a result that a model has at once. Such a method reports errors by an exception, since it has no reply. */
+    /** Returns a result that a model has at once. Such a method throws its failures. */
     static <T> T now(ApiRequest request, Supplier<T> question) {
         try {
             return request.ask(question);
-        } catch (ReplyException e) {
-            return Replies.<T>done(e.reply()).value();
+        } catch (ConsortException e) {
+            return Replies.<T>done(e.outcome()).value();
         }
     }
 }

@@ -51,7 +51,7 @@ class EventBufferTest {
     }
 
     private void completeFrom(long index) {
-        assertTrue(events.heardFrom(new Outcome.Acknowledged(new Receipt(1, index), ByteBuffer.allocate(0))));
+        assertTrue(events.heardFrom(new Outcome.Done<>(new Receipt(1, index), new Receipt(1, index))));
     }
 
     private static String sha256(String text) throws Exception {

@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,10 +55,10 @@ class MetricCatalogueTest {
     @Test
     void a_delivery_is_counted_and_timed() throws Exception {
         for (int i = 0; i < 3; i++) {
-            Outcome outcome = single.group
-                    .submit(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8)))
+            Outcome<Receipt> outcome = Outcome.of(
+                            single.group.submit(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8))))
                     .get(60, TimeUnit.SECONDS);
-            assertTrue(outcome instanceof Outcome.Acknowledged, outcome.toString());
+            assertTrue(outcome instanceof Outcome.Done, outcome.toString());
         }
         PrometheusText read = single.scrape();
         double timed = read.value("consort_delivery_latency_seconds_count", GROUP);
@@ -71,9 +72,9 @@ class MetricCatalogueTest {
 
     @Test
     void a_change_of_the_protocol_keeps_the_series_and_counts_its_pause() throws Exception {
-        StackOutcome outcome =
-                single.group.changeStack(ProtocolStack.of("ring")).get(60, TimeUnit.SECONDS);
-        assertTrue(outcome instanceof StackOutcome.Changed, outcome.toString());
+        Outcome<StackChangeResult> outcome =
+                Outcome.of(single.group.changeStack(ProtocolStack.of("ring"))).get(60, TimeUnit.SECONDS);
+        assertTrue(outcome instanceof Outcome.Done, outcome.toString());
         AWAIT.until("the pause is known", () -> 1 == value("consort_stack_pause_seconds_count", GROUP));
         assertEquals(1, value("consort_stack_changes_total", GROUP));
         assertEquals(1, value("consort_group_stack_info", "protocol=\"ring\""));

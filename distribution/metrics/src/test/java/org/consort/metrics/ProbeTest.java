@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.hc.api.Result;
+import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.Control;
 import org.consort.control.InlineHandler;
@@ -67,7 +68,7 @@ class ProbeTest {
             }
             return ByteBuffer.allocate(0);
         });
-        CompletableFuture<?> change = control.submit(Change.of("stick", ""));
+        CompletableFuture<?> change = Outcome.of(control.submit(Change.of("stick", "")));
         try {
             assertTrue(await(stuck));
             AWAIT.until("it is told", () -> faults(Probe.LIVE).toString().contains("has been unresponsive for"));

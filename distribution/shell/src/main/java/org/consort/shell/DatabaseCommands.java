@@ -4,9 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.felix.service.command.CommandSession;
+import org.consort.ConsortException;
 import org.consort.Group;
-import org.consort.Reply;
-import org.consort.ReplyException;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
@@ -61,7 +60,9 @@ public final class DatabaseCommands {
         TextTable table;
         try {
             table = table(verb, asked);
-        } catch (ReplyException | IllegalArgumentException e) {
+        } catch (ConsortException e) {
+            throw new CommandFailure(e.detail());
+        } catch (IllegalArgumentException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
         }
         table.print(session.getConsole(), arguments.has("--json"));
@@ -96,7 +97,7 @@ public final class DatabaseCommands {
         return table;
     }
 
-    private static CompletableFuture<Reply<Long>> put(Asked asked) {
+    private static CompletableFuture<Long> put(Asked asked) {
         byte[] value = asked.word(3).getBytes(StandardCharsets.UTF_8);
         return asked.arguments.has("--if")
                 ? asked.database.putIfRevision(asked.word(1), asked.key(), asked.number("--if"), value)
@@ -179,11 +180,11 @@ public final class DatabaseCommands {
             return arguments.has("--local") ? database.snapshot() : answer(database.linearizableSnapshot());
         }
 
-        TextTable revision(CompletableFuture<Reply<Long>> reply) throws InterruptedException {
+        TextTable revision(CompletableFuture<Long> reply) throws InterruptedException {
             return new TextTable("revision").row(answer(reply));
         }
 
-        <T> T answer(CompletableFuture<Reply<T>> future) throws InterruptedException {
+        <T> T answer(CompletableFuture<T> future) throws InterruptedException {
             return Replies.done(arguments, future).value();
         }
     }

@@ -4,9 +4,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.apache.felix.service.command.CommandSession;
+import org.consort.ConsortException;
 import org.consort.Group;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.Outcome;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.AgreementStatus;
@@ -59,7 +59,9 @@ public final class EquilibriumCommands {
         TextTable table;
         try {
             table = table(verb, asked);
-        } catch (ReplyException | IllegalArgumentException e) {
+        } catch (ConsortException e) {
+            throw new CommandFailure(e.detail());
+        } catch (IllegalArgumentException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
         }
         table.print(session.getConsole(), arguments.has("--json"));
@@ -106,12 +108,12 @@ public final class EquilibriumCommands {
         return table;
     }
 
-    private static TextTable index(EquilibriumRequest asked, Reply.Done<Long> done) {
+    private static TextTable index(EquilibriumRequest asked, Outcome.Done<Long> done) {
         return new TextTable("agreement", "index").row(asked.word(1), done.value());
     }
 
     private static <T> TextTable freeze(EquilibriumRequest asked, AgreementKind<T> kind) throws InterruptedException {
-        Reply.Done<T> frozen = asked.answer(asked.equilibrium().freeze(asked.word(1), kind));
+        Outcome.Done<T> frozen = asked.answer(asked.equilibrium().freeze(asked.word(1), kind));
         return new TextTable("agreement", "value", "receipt").row(asked.word(1), frozen.value(), frozen.receipt());
     }
 

@@ -3,7 +3,7 @@ package org.consort.shell;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.Average;
@@ -103,7 +103,7 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
         return this;
     }
 
-    <T> Reply.Done<T> answer(CompletableFuture<Reply<T>> future) throws InterruptedException {
+    <T> Outcome.Done<T> answer(CompletableFuture<T> future) throws InterruptedException {
         return Replies.done(arguments, future);
     }
 }

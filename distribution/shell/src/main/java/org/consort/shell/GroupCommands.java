@@ -11,6 +11,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.Receipt;
 import org.consort.spi.NameSuggestions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -88,19 +89,19 @@ public final class GroupCommands {
         }
         Group group = words.size() == 2 ? groups.named(words.get(0)) : groups.only();
         byte[] text = words.get(words.size() - 1).getBytes(StandardCharsets.UTF_8);
-        Outcome outcome = submit(group, text, level(arguments), arguments.number("--wait", 30));
-        if (outcome instanceof Outcome.Acknowledged acknowledged) {
+        Outcome<Receipt> outcome = submit(group, text, level(arguments), arguments.number("--wait", 30));
+        if (outcome instanceof Outcome.Done<Receipt> acknowledged) {
             new TextTable("group", "epoch", "index")
                     .row(
                             group.name(),
                             acknowledged.receipt().epoch(),
                             acknowledged.receipt().index())
                     .print(session.getConsole(), arguments.has("--json"));
-        } else if (outcome instanceof Outcome.Rejected rejected) {
+        } else if (outcome instanceof Outcome.NotExecuted<?> rejected) {
             throw new CommandFailure(
                     "rejected, not ordered: " + rejected.reason() + ". " + rejected.detail() + ". The group is "
                             + group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
-        } else if (outcome instanceof Outcome.Unknown unknown) {
+        } else if (outcome instanceof Outcome.Unknown<?> unknown) {
             throw new CommandFailure(
                     "outcome unknown, the message may or may not have been ordered: " + unknown.detail());
         }
@@ -168,11 +169,12 @@ public final class GroupCommands {
         }
     }
 
-    private static Outcome submit(Group group, byte[] text, Delivery level, int seconds) throws InterruptedException {
+    private static Outcome<Receipt> submit(Group group, byte[] text, Delivery level, int seconds)
+            throws InterruptedException {
         try {
-            return group.submit(ByteBuffer.wrap(text), level).get(seconds, TimeUnit.SECONDS);
+            return Outcome.of(group.submit(ByteBuffer.wrap(text), level)).get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            return new Outcome.Unknown(
+            return new Outcome.Unknown<>(
                     "no answer within " + seconds + " s; the group is " + group.state() + ". " + group.stateDetail()
                             + ". The message may still be ordered: resubmit it only if a duplicate is harmless");
         } catch (ExecutionException e) {

@@ -2,9 +2,9 @@ package org.consort.shell;
 
 import java.util.List;
 import org.apache.felix.service.command.CommandSession;
+import org.consort.ConsortException;
 import org.consort.Group;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.NumberType;
 import org.consort.memory.Region;
@@ -56,7 +56,9 @@ public final class MemoryCommands {
         TextTable table;
         try {
             table = table(verb, asked);
-        } catch (ReplyException | IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (ConsortException e) {
+            throw new CommandFailure(e.detail());
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
         }
         table.print(session.getConsole(), arguments.has("--json"));
@@ -85,12 +87,12 @@ public final class MemoryCommands {
         return table;
     }
 
-    private static TextTable index(MemoryRequest asked, Reply.Done<Long> done) {
+    private static TextTable index(MemoryRequest asked, Outcome.Done<Long> done) {
         return new TextTable("region", "index").row(asked.word(1), done.value());
     }
 
     private static <T> TextTable read(MemoryRequest asked, NumberType<T> type) throws InterruptedException {
-        Reply.Done<T> value = asked.answer(
+        Outcome.Done<T> value = asked.answer(
                 asked.arguments().has("--local")
                         ? asked.region().getAcquire(type, asked.offset())
                         : asked.region().getVolatile(type, asked.offset()));
@@ -126,7 +128,7 @@ public final class MemoryCommands {
                             .value());
         }
         T expected = asked.number(type, asked.arguments().option("--if", ""));
-        Reply.Done<T> before = asked.answer(asked.region().compareAndExchange(type, asked.offset(), expected, value));
+        Outcome.Done<T> before = asked.answer(asked.region().compareAndExchange(type, asked.offset(), expected, value));
         if (type.bits(before.value()) != type.bits(expected)) {
             throw new CommandFailure("the value is " + before.value() + ", not " + expected + ": nothing was changed");
         }
@@ -136,7 +138,7 @@ public final class MemoryCommands {
     private static <T> TextTable add(MemoryRequest asked, NumberType<T> type) throws InterruptedException {
         Region region = asked.region();
         T delta = asked.number(type, asked.word(3));
-        Reply.Done<T> before = asked.answer(region.getAndAdd(type, asked.offset(), delta));
+        Outcome.Done<T> before = asked.answer(region.getAndAdd(type, asked.offset(), delta));
         return new TextTable("before", "index")
                 .row(before.value(), before.receipt().index());
     }

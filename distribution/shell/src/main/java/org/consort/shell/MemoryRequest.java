@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.NumberType;
 import org.consort.memory.Region;
@@ -72,7 +72,7 @@ record MemoryRequest(Arguments arguments, List<String> words, Memory memory) {
         return this;
     }
 
-    <T> Reply.Done<T> answer(CompletableFuture<Reply<T>> future) throws InterruptedException {
+    <T> Outcome.Done<T> answer(CompletableFuture<T> future) throws InterruptedException {
         return Replies.done(arguments, future);
     }
 }

@@ -4,9 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.consort.Reply;
+import org.consort.Outcome;
 
-/** Waits for the replies of models. */
+/** Waits for the outcomes of requests. */
 final class Replies {
 
     private static final int SECONDS = 30;
@@ -14,24 +14,24 @@ final class Replies {
     private Replies() {}
 
     /**
-     * Returns the reply. Waits at most for the time of {@code --wait}.
+     * Returns the result, with its receipt. Waits at most for the time of {@code --wait}.
      *
      * @throws CommandFailure if the request was not carried out, or if that is unknown
      */
-    static <T> Reply.Done<T> done(Arguments arguments, CompletableFuture<Reply<T>> future) throws InterruptedException {
-        Reply<T> reply;
+    static <T> Outcome.Done<T> done(Arguments arguments, CompletableFuture<T> future) throws InterruptedException {
+        Outcome<T> reply;
         try {
-            reply = future.get(arguments.number("--wait", SECONDS), TimeUnit.SECONDS);
+            reply = Outcome.of(future).get(arguments.number("--wait", SECONDS), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new CommandFailure("outcome unknown, timed out: the request may have been executed, or may still be");
         } catch (ExecutionException e) {
             throw new IllegalStateException("a request failed unexpectedly: " + e.getCause(), e);
         }
-        if (reply instanceof Reply.Done<T> done) {
+        if (reply instanceof Outcome.Done<T> done) {
             return done;
-        } else if (reply instanceof Reply.Refused<T> no) {
-            throw new CommandFailure("refused, nothing was changed: " + no.reason() + ". " + no.detail());
-        } else if (reply instanceof Reply.Rejected<T> no) {
+        } else if (reply instanceof Outcome.Rejected<T> no) {
+            throw new CommandFailure("refused, nothing was changed: " + no.errorCode() + ". " + no.detail());
+        } else if (reply instanceof Outcome.NotExecuted<T> no) {
             throw new CommandFailure("rejected, not executed: " + no.reason() + ". " + no.detail());
         }
         throw new CommandFailure("outcome unknown, the request may or may not have been executed: " + reply);

@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.Force;
 import org.consort.Group;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 
 /** The command {@code stack set}: parses its arguments and reports the outcome of the change. */
 final class StackCommand {
@@ -64,22 +65,25 @@ final class StackCommand {
                     EXPLAINED + System.lineSeparator() + "group " + group.name() + " is " + group.state()
                             + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
         }
-        StackOutcome outcome = change(group, stack, arguments.number("--wait", 30));
-        if (outcome instanceof StackOutcome.Forced forced) {
-            return told(group, stack, forced);
+        Outcome<StackChangeResult> outcome = change(group, stack, arguments.number("--wait", 30));
+        if (outcome instanceof Outcome.Done<StackChangeResult> done) {
+            StackChangeResult changed = done.value();
+            return arguments.has("--force")
+                    ? told(group, stack, changed)
+                    : new TextTable("group", "stack", "epoch", "after")
+                            .row(group.name(), stack, changed.epoch(), changed.lastIndex());
         }
-        if (outcome instanceof StackOutcome.Changed changed) {
-            return new TextTable("group", "stack", "epoch", "after")
-                    .row(group.name(), stack, changed.epoch(), changed.lastIndex());
+        if (outcome instanceof Outcome.NotExecuted<?> refused) {
+            throw new CommandFailure("refused, and nothing has changed: " + refused.detail());
         }
-        if (outcome instanceof StackOutcome.Refused refused) {
-            throw new CommandFailure("refused, nothing was changed: " + refused.why());
+        if (outcome instanceof Outcome.NotExecuted<?> refused) {
+            throw new CommandFailure("refused, nothing was changed: " + refused.detail());
         }
         throw new CommandFailure(
-                "outcome unknown, the stack may or may not change: " + ((StackOutcome.Unknown) outcome).why());
+                "outcome unknown, the stack may or may not change: " + ((Outcome.Unknown<?>) outcome).detail());
     }
 
-    private static TextTable told(Group group, ProtocolStack stack, StackOutcome.Forced forced) {
+    private static TextTable told(Group group, ProtocolStack stack, StackChangeResult forced) {
         String missing = String.join(",", forced.missing());
         String lost = missing.isEmpty()
                 ? "nothing: all members were reached"
@@ -96,18 +100,19 @@ final class StackCommand {
                         lost);
     }
 
-    private CompletableFuture<StackOutcome> ask(Group group, ProtocolStack stack) {
+    private CompletableFuture<StackChangeResult> ask(Group group, ProtocolStack stack) {
         if (!arguments.has("--force")) {
             return group.changeStack(stack);
         }
         return group.changeStack(stack, arguments.has("--insist") ? Force.EVEN_IF_ORDERING : Force.IF_WEDGED);
     }
 
-    private StackOutcome change(Group group, ProtocolStack stack, int seconds) throws InterruptedException {
+    private Outcome<StackChangeResult> change(Group group, ProtocolStack stack, int seconds)
+            throws InterruptedException {
         try {
-            return ask(group, stack).get(seconds, TimeUnit.SECONDS);
+            return Outcome.of(ask(group, stack)).get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            return new StackOutcome.Unknown("no outcome within " + seconds + " s; the group is " + group.state() + ". "
+            return new Outcome.Unknown<>("no outcome within " + seconds + " s; the group is " + group.state() + ". "
                     + group.stateDetail() + ". 'stack show' shows the current stack");
         } catch (ExecutionException e) {
             throw new IllegalStateException("a stack change failed unexpectedly: " + e.getCause(), e);

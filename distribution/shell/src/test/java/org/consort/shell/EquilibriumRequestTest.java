@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
+import org.consort.RejectedException;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.Average;
@@ -57,8 +57,8 @@ class EquilibriumRequestTest {
         says(
                 "nothing was changed: NOT_SETTLED",
                 () -> asked("list")
-                        .answer(CompletableFuture.completedFuture(
-                                new Reply.Refused<>(AgreementError.NOT_SETTLED, "still moving"))));
+                        .answer(CompletableFuture.failedFuture(
+                                new RejectedException(AgreementError.NOT_SETTLED, "still moving"))));
         says("timed out", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
     }
 

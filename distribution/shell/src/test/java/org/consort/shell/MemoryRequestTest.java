@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
+import org.consort.RejectedException;
 import org.consort.memory.Memory;
 import org.consort.memory.MemoryError;
 import org.consort.memory.NumberType;
@@ -42,7 +42,7 @@ class MemoryRequestTest {
         says(
                 "nothing was changed: QUOTA",
                 () -> asked("list")
-                        .answer(CompletableFuture.completedFuture(new Reply.Refused<>(MemoryError.QUOTA, "full"))));
+                        .answer(CompletableFuture.failedFuture(new RejectedException(MemoryError.QUOTA, "full"))));
         says("timed out", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
     }
 

@@ -55,8 +55,8 @@ final class ConsortAdapter implements ProductAdapter {
         if (submitted.array() != message) {
             submitted = ByteBuffer.wrap(message);
         }
-        CompletableFuture<Outcome> outcome = tap.context().submit(submitted, Delivery.ATOMIC);
-        if (outcome.isDone() && outcome.join() instanceof Outcome.Rejected rejected) {
+        CompletableFuture<Outcome<ByteBuffer>> outcome = tap.context().submit(submitted, Delivery.ATOMIC);
+        if (outcome.isDone() && outcome.join() instanceof Outcome.NotExecuted<?> rejected) {
             throw new IllegalStateException(rejected.detail());
         }
     }

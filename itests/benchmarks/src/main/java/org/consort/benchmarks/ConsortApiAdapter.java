@@ -14,7 +14,7 @@ import org.consort.GroupListener;
 import org.consort.Node;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.Receipt;
 
 /**
  * Consort as an application without a model uses it: submits to the group, and listens on the thread for callbacks. With
@@ -38,8 +38,9 @@ final class ConsortApiAdapter implements ProductAdapter {
 
     @Override
     public void submit(byte[] message) {
-        CompletableFuture<Outcome> outcome = group.submit(ByteBuffer.wrap(message));
-        if (outcome.isDone() && outcome.join() instanceof Outcome.Rejected rejected) {
+        CompletableFuture<Receipt> receipt = group.submit(ByteBuffer.wrap(message));
+        if (receipt.isCompletedExceptionally()
+                && Outcome.of(receipt).join() instanceof Outcome.NotExecuted<?> rejected) {
             throw new IllegalStateException(rejected.detail());
         }
     }
@@ -56,10 +57,7 @@ final class ConsortApiAdapter implements ProductAdapter {
 
     @Override
     public void changeProtocol(String protocol) throws ExecutionException, InterruptedException {
-        StackOutcome outcome = group.changeStack(ProtocolStack.of(protocol)).get();
-        if (!(outcome instanceof StackOutcome.Changed)) {
-            throw new IllegalStateException(outcome.toString());
-        }
+        group.changeStack(ProtocolStack.of(protocol)).get();
     }
 
     @Override

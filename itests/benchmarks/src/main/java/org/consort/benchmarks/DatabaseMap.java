@@ -1,12 +1,11 @@
 package org.consort.benchmarks;
 
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
@@ -25,8 +24,8 @@ final class DatabaseMap implements ReplicatedMap {
     /** Makes the table, if no other member has. */
     DatabaseMap(Database database) throws ExecutionException, InterruptedException {
         this.database = database;
-        Reply<Long> made = database.create(TABLE).get();
-        if (!made.refusal().equals(Optional.of(DatabaseError.TABLE_EXISTS))) {
+        Outcome<Long> made = Outcome.of(database.create(TABLE)).get();
+        if (!made.isRejected(DatabaseError.TABLE_EXISTS)) {
             made.orThrow();
         }
     }
@@ -43,14 +42,14 @@ final class DatabaseMap implements ReplicatedMap {
 
     @Override
     public Request lockAndUnlock(int key) {
-        CompletableFuture<Reply<LockHandle>> locked = database.lock(LockRequest.exclusive(TABLE, Key.of(key)));
-        return () -> database.unlock(locked.get().orThrow()).get().orThrow();
+        CompletableFuture<LockHandle> locked = database.lock(LockRequest.exclusive(TABLE, Key.of(key)));
+        return () -> database.unlock(locked.get()).get();
     }
 
     @Override
     public Request read(int key) {
         var row = database.read(TABLE, Key.of(key));
-        return () -> row.get().orThrow().map(found -> found.revision()).orElse(0L);
+        return () -> row.get().map(found -> found.revision()).orElse(0L);
     }
 
     @Override
@@ -67,7 +66,7 @@ final class DatabaseMap implements ReplicatedMap {
         return rows;
     }
 
-    private static Request written(CompletableFuture<Reply<Long>> reply) {
-        return () -> reply.get().orThrow();
+    private static Request written(CompletableFuture<Long> reply) {
+        return () -> reply.get();
     }
 }

@@ -9,14 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.NotExecutedException;
 
 /**
  * What the others notice when a member joins that needs a large state: {@code LargeJoin region|table PROTOCOL MIB [HEAP_MIB]}.
@@ -218,8 +218,8 @@ public final class LargeJoin {
                 try {
                     state.touch(number);
                     return;
-                } catch (ReplyException e) {
-                    if (!(e.reply() instanceof Reply.Rejected)) {
+                } catch (CompletionException e) {
+                    if (!(e.getCause() instanceof NotExecutedException)) {
                         throw e;
                     }
                     Await.moment(System.nanoTime() + AGAIN_NANOS);

@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
-import org.consort.Reply;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.TableInfo;
@@ -48,28 +47,24 @@ interface LargeState {
 
         @Override
         public void fill() {
-            memory.create(NAME, (long) mebibytes * MEBIBYTE).join().orThrow();
+            memory.create(NAME, (long) mebibytes * MEBIBYTE).join();
             Region region = Session.on(memory).region(NAME);
             byte[] piece = new byte[MEBIBYTE];
             Arrays.fill(piece, (byte) 7);
             for (long at = 0; at < mebibytes; at++) {
-                region.setRelease(at * MEBIBYTE, piece).join().orThrow();
+                region.setRelease(at * MEBIBYTE, piece).join();
             }
         }
 
         @Override
         public void touch(long number) {
             long at = number * CHUNK % ((long) mebibytes * MEBIBYTE);
-            Session.on(memory)
-                    .region(NAME)
-                    .getAndAdd(NumberType.LONG, at, 1L)
-                    .join()
-                    .orThrow();
+            Session.on(memory).region(NAME).getAndAdd(NumberType.LONG, at, 1L).join();
         }
 
         @Override
         public long size() {
-            memory.latest().join().orThrow();
+            memory.latest().join();
             return Session.on(memory).region(NAME).sizeBytes() / MEBIBYTE;
         }
     }
@@ -85,9 +80,8 @@ interface LargeState {
         @Override
         public void fill() {
             database.create(NAME, 2 * TableInfo.QUOTA_BYTES * Math.max(1, mebibytes / 1024))
-                    .join()
-                    .orThrow();
-            List<CompletableFuture<? extends Reply<?>>> underWay = new ArrayList<>();
+                    .join();
+            List<CompletableFuture<?>> underWay = new ArrayList<>();
             for (long piece = 0; piece < mebibytes; piece++) {
                 Transaction.Builder rows = Transaction.builder();
                 for (long row = 0; row < ROWS; row++) {
@@ -95,10 +89,10 @@ interface LargeState {
                 }
                 underWay.add(database.submit(rows.build()));
                 if (underWay.size() == UNDER_WAY) {
-                    underWay.remove(0).join().orThrow();
+                    underWay.remove(0).join();
                 }
             }
-            underWay.forEach(reply -> reply.join().orThrow());
+            underWay.forEach(reply -> reply.join());
         }
 
         @Override
@@ -106,12 +100,12 @@ interface LargeState {
             // Rows far from each other, and all of them in the end: the factor and their number have no divisor in
             // common.
             long row = number * 65_537 % ((long) mebibytes * ROWS);
-            database.put(NAME, Key.of(row), new byte[ROW]).join().orThrow();
+            database.put(NAME, Key.of(row), new byte[ROW]).join();
         }
 
         @Override
         public long size() {
-            database.linearizableSnapshot().join().orThrow().close();
+            database.linearizableSnapshot().join().close();
             return requireNonNull(database.tables().get(NAME)).rows() / ROWS;
         }
     }

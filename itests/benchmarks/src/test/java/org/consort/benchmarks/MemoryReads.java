@@ -45,7 +45,7 @@ public class MemoryReads {
         group.joined().get();
         Await.until(Duration.ofSeconds(30), "a group", () -> group.view().size() == 1);
         Memory memory = group.get(Memory.class);
-        memory.create("r", BYTES).join().orThrow();
+        memory.create("r", BYTES).join();
         region = written(memory);
         dirty = Session.on(memory).region("r");
         dirty.setLong(0, 1);
@@ -62,7 +62,7 @@ public class MemoryReads {
             buffer.putLong(at, at * 31L);
             all.setLong(at, at * 31L);
         }
-        session.release().join().orThrow();
+        session.release().join();
         return all;
     }
 

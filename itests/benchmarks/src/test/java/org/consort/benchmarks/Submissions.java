@@ -3,14 +3,13 @@ package org.consort.benchmarks;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.host.log.DuplicateFilter;
+import org.consort.host.submission.Submission;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
 import org.consort.spi.protocol.Block;
@@ -32,11 +31,10 @@ public class Submissions {
     @Param({"100", "1024"})
     private int bytes;
 
-    private final SubmissionQueue submissions =
-            new SubmissionQueue(1 << 24, 1 << 24, "", () -> {}, CompletableFuture::new);
+    private final SubmissionQueue submissions = new SubmissionQueue(1 << 24, 1 << 24, "", () -> {}, () -> {});
     private final DuplicateFilter duplicates = new DuplicateFilter();
-    private final Outcome done =
-            new Outcome.Acknowledged(new Receipt(1, 1), ByteBuffer.allocate(0).asReadOnlyBuffer());
+    private final Receipt receipt = new Receipt(1, 1);
+    private final ByteBuffer result = ByteBuffer.allocate(0).asReadOnlyBuffer();
     private ByteBuffer payload;
     private Block block;
     private long seq;
@@ -63,8 +61,8 @@ public class Submissions {
 
     private Block take() {
         Block taken = submissions.take(Delivery.ATOMIC, MEMBERS - 1).orElseThrow();
-        for (CompletableFuture<Outcome> future : submissions.claim(Delivery.ATOMIC, seq + 1, taken.entries())) {
-            future.complete(done);
+        for (Submission<?> future : submissions.claim(Delivery.ATOMIC, seq + 1, taken.entries())) {
+            future.acknowledge(receipt, result);
         }
         seq += taken.entries();
         return taken;

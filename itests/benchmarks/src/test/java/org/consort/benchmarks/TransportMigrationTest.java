@@ -22,7 +22,8 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -112,8 +113,9 @@ class TransportMigrationTest {
         for (int i = 0; i < SWITCHES; i++) {
             ProtocolStack to =
                     ProtocolStack.of("ring").over(i % 2 == 0 ? "fast" : "tcp").secured("none");
-            StackOutcome outcome = groups.get(i % 3).changeStack(to).get(30, TimeUnit.SECONDS);
-            assertInstanceOf(StackOutcome.Changed.class, outcome, outcome.toString());
+            Outcome<StackChangeResult> outcome =
+                    Outcome.of(groups.get(i % 3).changeStack(to)).get(30, TimeUnit.SECONDS);
+            assertInstanceOf(Outcome.Done.class, outcome, outcome.toString());
             await(
                     "all over " + to,
                     () -> groups.stream().allMatch(g -> g.stack().equals(to)));
@@ -153,13 +155,13 @@ class TransportMigrationTest {
 
     /** Submits with some in flight at any time, and gives how many were acknowledged: all have to be. */
     private static int talk(Group group, AtomicBoolean over) {
-        ArrayDeque<CompletableFuture<Outcome>> open = new ArrayDeque<>();
+        ArrayDeque<CompletableFuture<Outcome<Receipt>>> open = new ArrayDeque<>();
         int number = 0;
         while (!over.get() || !open.isEmpty()) {
             if (!over.get() && open.size() < OUTSTANDING) {
-                open.add(group.submit(ByteBuffer.allocate(1024).putInt(0, number++)));
+                open.add(Outcome.of(group.submit(ByteBuffer.allocate(1024).putInt(0, number++))));
             } else {
-                assertInstanceOf(Outcome.Acknowledged.class, open.remove().join());
+                assertInstanceOf(Outcome.Done.class, open.remove().join());
             }
         }
         return number;
@@ -171,7 +173,7 @@ class TransportMigrationTest {
         String seed = groups.get(0).view().member("a").orElseThrow().addresses().get("tcp");
         ProtocolStack to = ProtocolStack.of("ring").over("fast").secured("none");
         assertInstanceOf(
-                StackOutcome.Changed.class, groups.get(1).changeStack(to).get(30, TimeUnit.SECONDS));
+                Outcome.Done.class, Outcome.of(groups.get(1).changeStack(to)).get(30, TimeUnit.SECONDS));
         Group d = start("d", seed);
         d.joined().get(30, TimeUnit.SECONDS);
         assertEquals(to, d.stack());

@@ -26,11 +26,11 @@ import org.consort.GroupSettings;
 import org.consort.Message;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
-import org.consort.service.NotExecutedException;
 import org.consort.service.Services;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,7 +103,8 @@ class BlockingCallsTest {
 
         assertInstanceOf(IllegalStateException.class, thrown.get(60, TimeUnit.SECONDS));
         assertInstanceOf(
-                Outcome.Acknowledged.class, group.submit(ByteBuffer.allocate(1)).get(60, TimeUnit.SECONDS));
+                Outcome.Done.class,
+                Outcome.of(group.submit(ByteBuffer.allocate(1))).get(60, TimeUnit.SECONDS));
     }
 
     @Test
@@ -245,7 +246,7 @@ class BlockingCallsTest {
     void all_calls_of_a_busy_node_are_answered_when_it_closes() throws Exception {
         Group group = two().get(1);
         Database database = group.get(Database.class);
-        database.create("t").get(60, TimeUnit.SECONDS).orThrow();
+        database.create("t").get(60, TimeUnit.SECONDS);
         Key key = Key.of("x");
         List<Supplier<Future<?>>> calls = List.of(
                 () -> database.read("t", key),

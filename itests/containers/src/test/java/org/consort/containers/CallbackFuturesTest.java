@@ -1,6 +1,7 @@
 package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,8 +15,11 @@ import org.consort.GroupSettings;
 import org.consort.Message;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.Outcome;
 import org.consort.control.Control;
 import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.LockRequest;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.memory.Memory;
 import org.consort.memory.NumberType;
@@ -32,7 +36,7 @@ class CallbackFuturesTest {
         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "0"))) {
             Group group = node.join(GroupSettings.named("callbacks"));
             group.joined().get(60, TimeUnit.SECONDS);
-            group.get(Memory.class).create("r", 8).get(60, TimeUnit.SECONDS).orThrow();
+            group.get(Memory.class).create("r", 8).get(60, TimeUnit.SECONDS);
             CompletableFuture<Group> called = new CompletableFuture<>();
             CompletableFuture<Void> checked = called.thenAccept(CallbackFuturesTest::waitForAll);
             group.listen(new GroupListener() {
@@ -55,6 +59,11 @@ class CallbackFuturesTest {
         services.replicate(Runnable.class, "s", new SlowToSave(saved)).active();
         List<CompletableFuture<?>> futures = List.of(
                 group.readPoint(),
+                group.submit(ByteBuffer.allocate(1)),
+                group.submit(ByteBuffer.allocate(1 << 20)),
+                group.get(Database.class).put("none", Key.of("k"), new byte[1]),
+                group.get(Database.class).lock(LockRequest.exclusive("none", Key.of("k"))),
+                services.proxy(Later.class, "none").call(),
                 session.awaitBarrier("clean", 1),
                 session.region("r").getVolatile(NumberType.LONG, 0),
                 session.region("r").setRelease(NumberType.LONG, 0, 1L),
@@ -69,11 +78,22 @@ class CallbackFuturesTest {
                 group.changeStack(group.stack()));
         saved.complete(true);
         for (CompletableFuture<?> future : futures) {
-            assertThrows(
-                    IllegalStateException.class,
-                    () -> future.get(0, TimeUnit.SECONDS),
-                    "future " + futures.indexOf(future));
+            for (CompletableFuture<?> each : List.of(future, future.thenApply(value -> value), Outcome.of(future))) {
+                String message = assertThrows(
+                                IllegalStateException.class,
+                                () -> each.get(0, TimeUnit.SECONDS),
+                                "future " + futures.indexOf(future))
+                        .getMessage();
+                assertTrue(message.contains("use thenAccept or thenCompose"), message);
+                assertThrows(IllegalStateException.class, each::join);
+                assertThrows(IllegalStateException.class, each::get);
+            }
         }
+    }
+
+    /** A service whose method returns a future. */
+    public interface Later {
+        CompletableFuture<String> call();
     }
 
     /** Is not live before the test allows it. */

@@ -98,7 +98,7 @@ final class ContainerGroup implements AutoCloseable {
                     return !outcome.get().endsWith("is under way; try again]");
                 },
                 outcome::get);
-        assertTrue(outcome.get().startsWith("Changed"), outcome.get());
+        assertTrue(outcome.get().startsWith("Done"), outcome.get());
         System.out.println("to " + stack + ": " + ask(number, "report"));
     }
 

@@ -73,7 +73,7 @@ class SecurityTest {
                 Files.writeString(group.home(i).folder().resolve("secrets"), ONE + "\n" + TWO);
             }
             Map<String, String> report = group.ask(0, "stack ring tcp encrypted:two");
-            assertTrue(report.get("outcome").startsWith("Refused"), report.toString());
+            assertTrue(report.get("outcome").startsWith("NotExecuted[reason=REFUSED"), report.toString());
             assertTrue(report.get("outcome").contains("c can't"), report.get("outcome"));
             assertTrue(report.get("outcome").contains("there is no secret 'two'"), report.get("outcome"));
             Files.writeString(group.home(2).folder().resolve("secrets"), ONE + "\n" + TWO);

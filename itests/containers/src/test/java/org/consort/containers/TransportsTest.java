@@ -94,7 +94,7 @@ class TransportsTest {
         };
         try (ContainerGroup group = new ContainerGroup(folder, furnishing, "a", "b", "c")) {
             Map<String, String> report = group.ask(0, "stack ring aeron");
-            assertTrue(report.get("outcome").startsWith("Refused"), report.toString());
+            assertTrue(report.get("outcome").startsWith("NotExecuted[reason=REFUSED"), report.toString());
             assertTrue(report.get("outcome").contains("c"), report.get("outcome"));
             assertTrue(report.get("outcome").contains("aeron"), report.get("outcome"));
             System.out.println("refused: " + report.get("outcome"));

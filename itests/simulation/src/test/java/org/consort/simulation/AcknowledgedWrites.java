@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.testkit.check.MemoryOrder.Operation;
 
 /** What a session of a shared memory has written, as far as it knows the outcome. */
@@ -52,11 +52,11 @@ final class AcknowledgedWrites {
     }
 
     /** Records the outcome of a release, and of an operation behind it that read and wrote this. */
-    void told(Release release, Reply<?> reply, Map<String, Long> read, Map<String, Long> written) {
-        release.returned = Optional.of(reply instanceof Reply.Rejected || reply instanceof Reply.Refused);
+    void told(Release release, Outcome<?> reply, Map<String, Long> read, Map<String, Long> written) {
+        release.returned = Optional.of(reply instanceof Outcome.NotExecuted || reply instanceof Outcome.Rejected);
         absorb();
         boolean isEntry = !release.cells.isEmpty() || !read.isEmpty();
-        if (isEntry && reply instanceof Reply.Done<?> done) {
+        if (isEntry && reply instanceof Outcome.Done<?> done) {
             Map<String, Long> all = new TreeMap<>(release.cells);
             all.putAll(written);
             long index = done.receipt().index();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
@@ -70,7 +70,7 @@ final class BankClient {
     }
 
     private void open(Database database) {
-        var unused = database.create(TABLE).thenAccept(reply -> {
+        var unused = Outcome.of(database.create(TABLE)).thenAccept(reply -> {
             Transaction.Builder all = Transaction.builder();
             Map<String, String> writes = new HashMap<>();
             for (int i = 0; i < ACCOUNTS; i++) {
@@ -78,7 +78,7 @@ final class BankClient {
                 writes.put(account(i).toString(), String.valueOf(EACH));
             }
             long called = bank.now();
-            var unusedToo = database.submit(all.build())
+            var unusedToo = Outcome.of(database.submit(all.build()))
                     .thenAccept(done -> told(new Asked("opens", called, List.of(), writes), done));
         });
     }
@@ -91,14 +91,14 @@ final class BankClient {
         }
         long amount = random.between(1, 40);
         long called = bank.now();
-        var unused = database.submit(Transaction.builder()
+        var unused = Outcome.of(database.submit(Transaction.builder()
                         .get(TABLE, from)
                         .get(TABLE, to)
                         .add(TABLE, from, -amount, 0)
                         .add(TABLE, to, amount)
-                        .build())
+                        .build()))
                 .thenAccept(reply -> {
-                    if (reply instanceof Reply.Done<CommitResult> done) {
+                    if (reply instanceof Outcome.Done<CommitResult> done) {
                         List<Optional<Row>> rows = done.value().rows();
                         note(new Operation(
                                 name + " transfers",
@@ -122,7 +122,7 @@ final class BankClient {
         long called = bank.now();
         Map<String, String> writes = new HashMap<>();
         List<Access> reads = new ArrayList<>();
-        var unused = database.transact(session -> {
+        var unused = Outcome.of(database.transact(session -> {
                     reads.clear();
                     Optional<Row> a = session.get(TABLE, from);
                     Optional<Row> b = session.get(TABLE, to);
@@ -134,7 +134,7 @@ final class BankClient {
                     put(session, from, a.get().number() - 1, writes);
                     put(session, to, b.get().number() + 1, writes);
                     return "";
-                })
+                }))
                 .thenAccept(reply -> told(new Asked("thinks", called, reads, writes), reply));
     }
 
@@ -149,19 +149,20 @@ final class BankClient {
         String value = name + "/" + number++;
         long called = bank.now();
         List<Access> reads = new ArrayList<>();
-        var unused = database.transact(LockRequest.exclusive(TABLE, key).lease(Duration.ofMillis(500)), session -> {
-                    reads.add(access(key, session.get(TABLE, key)));
-                    session.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8));
-                    return "";
-                })
+        var unused = Outcome.of(database.transact(
+                        LockRequest.exclusive(TABLE, key).lease(Duration.ofMillis(500)), session -> {
+                            reads.add(access(key, session.get(TABLE, key)));
+                            session.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8));
+                            return "";
+                        }))
                 .thenAccept(reply ->
                         told(new Asked("locks and writes", called, reads, Map.of(key.toString(), value)), reply));
     }
 
     private void count(Database database) {
         long called = bank.now();
-        var unused = database.linearizableSnapshot().thenAccept(reply -> {
-            if (reply instanceof Reply.Done<DatabaseSnapshot> done) {
+        var unused = Outcome.of(database.linearizableSnapshot()).thenAccept(reply -> {
+            if (reply instanceof Outcome.Done<DatabaseSnapshot> done) {
                 try (DatabaseSnapshot reading = done.value()) {
                     List<Row> rows = reading.scan(TABLE, KeyRange.prefix("account"), 100);
                     long sum = rows.stream().mapToLong(Row::number).sum();
@@ -186,7 +187,7 @@ final class BankClient {
         Key key = register();
         String value = name + "/" + number++;
         long called = bank.now();
-        var unused = database.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8))
+        var unused = Outcome.of(database.put(TABLE, key, value.getBytes(StandardCharsets.UTF_8)))
                 .thenAccept(reply ->
                         told(new Asked("writes", called, List.of(), Map.of(key.toString(), value)), reply));
     }
@@ -196,8 +197,8 @@ final class BankClient {
         String value = name + "/" + number++;
         Optional<Row> before = database.get(TABLE, key);
         long called = bank.now();
-        var unused = database.putIfRevision(
-                        TABLE, key, before.map(Row::revision).orElse(0L), value.getBytes(StandardCharsets.UTF_8))
+        var unused = Outcome.of(database.putIfRevision(
+                        TABLE, key, before.map(Row::revision).orElse(0L), value.getBytes(StandardCharsets.UTF_8)))
                 .thenAccept(reply -> told(
                         new Asked("exchanges", called, List.of(access(key, before)), Map.of(key.toString(), value)),
                         reply));
@@ -207,8 +208,8 @@ final class BankClient {
         Key key = register();
         long called = bank.now();
         long has = database.revision();
-        var unused = database.read(TABLE, key).thenAccept(reply -> {
-            if (reply instanceof Reply.Done<Optional<Row>> done) {
+        var unused = Outcome.of(database.read(TABLE, key)).thenAccept(reply -> {
+            if (reply instanceof Outcome.Done<Optional<Row>> done) {
                 long at = done.receipt().index() == BankWorkload.HAS
                         ? Math.max(has, done.value().map(Row::revision).orElse(0L))
                         : done.receipt().index();
@@ -224,8 +225,8 @@ final class BankClient {
         LockRequest request = LockRequest.exclusive(TABLE, vault)
                 .lease(Duration.ofMillis(random.between(1, 80)))
                 .timeout(Duration.ofMillis(random.between(0, 400)));
-        var unused = database.lock(request).thenAccept(reply -> {
-            if (reply instanceof Reply.Done<LockHandle> done) {
+        var unused = Outcome.of(database.lock(request)).thenAccept(reply -> {
+            if (reply instanceof Outcome.Done<LockHandle> done) {
                 bank.locks.granted(vault.toString(), done.value().token().index());
                 held.add(done.value());
                 vaults.put(done.value(), vault.toString());
@@ -251,8 +252,8 @@ final class BankClient {
                 .withLock(grant)
                 .build();
         long called = bank.now();
-        var unused = database.submit(write).thenAccept(reply -> {
-            if (reply instanceof Reply.Done<CommitResult> done) {
+        var unused = Outcome.of(database.submit(write)).thenAccept(reply -> {
+            if (reply instanceof Outcome.Done<CommitResult> done) {
                 bank.locks.wrote(vault, grant.token().index(), done.receipt().index());
             }
             told(new Asked("uses its lock", called, List.of(), Map.of(vault, value)), reply);
@@ -262,8 +263,8 @@ final class BankClient {
     /** What was asked for. */
     private record Asked(String what, long called, List<Access> reads, Map<String, String> writes) {}
 
-    private void told(Asked asked, Reply<?> reply) {
-        if (reply instanceof Reply.Done<?> done) {
+    private void told(Asked asked, Outcome<?> reply) {
+        if (reply instanceof Outcome.Done<?> done) {
             note(new Operation(
                     name + " " + asked.what(),
                     asked.called(),

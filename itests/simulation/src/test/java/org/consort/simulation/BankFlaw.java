@@ -10,7 +10,6 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /** Flaws that are planted in a database. */
@@ -116,14 +115,14 @@ enum BankFlaw {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
+        public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
             return context.submit(payload, level);
         }
 
         @Override
-        public void readPoint(Consumer<Outcome> then) {
-            context.execute(() ->
-                    then.accept(new Outcome.Acknowledged(new Receipt(0, BankWorkload.HAS), StateMachine.NOTHING)));
+        public void readPoint(Consumer<Outcome<Receipt>> then) {
+            context.execute(() -> then.accept(
+                    new Outcome.Done<>(new Receipt(0, BankWorkload.HAS), new Receipt(0, BankWorkload.HAS))));
         }
 
         @Override

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.View;
 import org.consort.control.Change;
 import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
 import org.consort.control.InlineHandler;
@@ -87,7 +87,7 @@ final class ControlWorkload extends WrappedFactory {
         final List<MemberId> incarnations = new ArrayList<>();
         final Texts lines = new Texts();
         final Texts ledger = new Texts();
-        final Map<String, CompletableFuture<Conclusion>> conclusions = new LinkedHashMap<>();
+        final Map<String, CompletableFuture<Outcome<Decision>>> conclusions = new LinkedHashMap<>();
         private final Control control;
         private int inThisIncarnation;
 
@@ -113,9 +113,9 @@ final class ControlWorkload extends WrappedFactory {
             String text = group.self() + "/" + conclusions.size();
             conclusions.put(
                     text,
-                    control.submit(Change.of(conclusions.size() % 4 == 0 ? LEDGER : LINES, text)
+                    Outcome.of(control.submit(Change.of(conclusions.size() % 4 == 0 ? LEDGER : LINES, text)
                             .decidedBy(CommitRule.majority())
-                            .ejectingOnMismatch()));
+                            .ejectingOnMismatch())));
         }
 
         List<String> all() {

@@ -2,9 +2,9 @@ package org.consort.simulation;
 
 import java.util.Map;
 import java.util.Optional;
+import org.consort.ConsortException;
 import org.consort.Group;
 import org.consort.MemberId;
-import org.consort.ReplyException;
 import org.consort.equilibrium.Agreement;
 import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
@@ -52,7 +52,7 @@ final class EquilibriumClient {
             Agreements to = agreements.orElseGet(this::begin);
             propose(to);
             look(to);
-        } catch (ReplyException e) {
+        } catch (ConsortException e) {
             // It is not open yet, or the model is being updated: the next call tries again.
             agreements.ifPresent(EquilibriumClient::open);
         }

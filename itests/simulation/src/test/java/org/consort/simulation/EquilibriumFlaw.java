@@ -9,6 +9,7 @@ import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.Receipt;
 import org.consort.View;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
@@ -74,7 +75,7 @@ enum EquilibriumFlaw {
 
     private record Bent(EquilibriumFlaw flaw, StateMachineContext context) implements StateMachineContext {
         @Override
-        public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
+        public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
             return context.submit(level == Delivery.BEST_EFFORT ? flaw.said(payload) : payload, level);
         }
 
@@ -84,7 +85,7 @@ enum EquilibriumFlaw {
         }
 
         @Override
-        public void readPoint(Consumer<Outcome> then) {
+        public void readPoint(Consumer<Outcome<Receipt>> then) {
             context.readPoint(then);
         }
 

@@ -137,7 +137,7 @@ class FailureTableTest {
             if (event instanceof Event.Ended ended && ended.how() == Event.How.CRASHED) {
                 answered = 0;
                 answeredUnderLoad = 0;
-            } else if (event instanceof Event.Settled settled && settled.outcome() instanceof Outcome.Acknowledged) {
+            } else if (event instanceof Event.Settled settled && settled.outcome() instanceof Outcome.Done) {
                 answered++;
             } else if (event instanceof Event.Submitted) {
                 answeredUnderLoad = answered;

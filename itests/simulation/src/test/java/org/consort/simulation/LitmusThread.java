@@ -3,8 +3,8 @@ package org.consort.simulation;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.NumberType;
 import org.consort.memory.Region;
@@ -72,7 +72,7 @@ final class LitmusThread {
         } else if (step < steps.size()) {
             try {
                 take(mine, mine.region(LitmusModel.REGION), steps.get(step));
-            } catch (ReplyException e) {
+            } catch (ConsortException e) {
                 model.spoil(round);
             }
         }
@@ -94,46 +94,47 @@ final class LitmusThread {
             write(region, model.offset(write.variable()), write.value());
         } else if (next instanceof Litmus.Increment increment) {
             write(region, model.offset(increment.variable()), model.register(increment.register()) + 1);
-            released = heard(mine.release());
+            released = heard(Outcome.of(mine.release()));
             awaited = released;
         } else if (next instanceof Litmus.Read read) {
             read(region, model.offset(read.variable()), read.register());
         } else if (next instanceof Litmus.Final read) {
-            awaited = into(read.register(), region.getVolatile(NumberType.LONG, model.offset(read.variable())));
+            awaited = into(
+                    read.register(), Outcome.of(region.getVolatile(NumberType.LONG, model.offset(read.variable()))));
         } else if (next instanceof Litmus.Add add) {
-            released = heard(region.getAndAdd(NumberType.LONG, model.offset(add.variable()), 1L));
+            released = heard(Outcome.of(region.getAndAdd(NumberType.LONG, model.offset(add.variable()), 1L)));
             awaited = released;
         } else if (model.program().mode() == Litmus.Mode.PLAIN) {
-            released = heard(mine.release());
+            released = heard(Outcome.of(mine.release()));
         }
     }
 
     private void write(Region region, long offset, long value) {
         switch (model.program().mode()) {
             case PLAIN -> region.setLong(offset, value);
-            case ORDERED -> released = heard(region.setRelease(NumberType.LONG, offset, value));
-            case VOLATILE -> released = heard(region.setVolatile(NumberType.LONG, offset, value));
+            case ORDERED -> released = heard(Outcome.of(region.setRelease(NumberType.LONG, offset, value)));
+            case VOLATILE -> released = heard(Outcome.of(region.setVolatile(NumberType.LONG, offset, value)));
         }
     }
 
     private void read(Region region, long offset, int register) {
         switch (model.program().mode()) {
             case PLAIN -> model.register(register, region.getLong(offset));
-            case ORDERED -> awaited = into(register, region.getAcquire(NumberType.LONG, offset));
-            case VOLATILE -> awaited = into(register, region.getVolatile(NumberType.LONG, offset));
+            case ORDERED -> awaited = into(register, Outcome.of(region.getAcquire(NumberType.LONG, offset)));
+            case VOLATILE -> awaited = into(register, Outcome.of(region.getVolatile(NumberType.LONG, offset)));
         }
     }
 
-    private CompletableFuture<?> into(int register, CompletableFuture<Reply<Long>> read) {
+    private CompletableFuture<?> into(int register, CompletableFuture<Outcome<Long>> read) {
         int asked = round;
         return heard(read).thenAccept(reply -> {
-            if (asked == model.round() && reply instanceof Reply.Done<Long> done) {
+            if (asked == model.round() && reply instanceof Outcome.Done<Long> done) {
                 model.register(register, done.value());
             }
         });
     }
 
-    private CompletableFuture<Reply<Long>> heard(CompletableFuture<Reply<Long>> future) {
+    private CompletableFuture<Outcome<Long>> heard(CompletableFuture<Outcome<Long>> future) {
         int asked = round;
         return future.thenApply(reply -> {
             if (!reply.isDone()) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
 import org.consort.memory.MemoryEvent;
@@ -67,7 +67,7 @@ final class MemoryClient {
         }
         try {
             act(memory, session.orElseThrow());
-        } catch (ReplyException e) {
+        } catch (ConsortException e) {
             // The model is being updated.
             return;
         }
@@ -107,7 +107,7 @@ final class MemoryClient {
 
     private void release(Session mine) {
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = mine.release().thenAccept(reply -> notes.told(release, reply, Map.of(), Map.of()));
+        var unused = Outcome.of(mine.release()).thenAccept(reply -> notes.told(release, reply, Map.of(), Map.of()));
     }
 
     private void writeVolatile(Session mine) {
@@ -115,17 +115,15 @@ final class MemoryClient {
         long value = shared.value();
         notes.writes(cell, value);
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = region(mine, cell)
-                .setVolatile(NumberType.LONG, offset(cell), value)
+        var unused = Outcome.of(region(mine, cell).setVolatile(NumberType.LONG, offset(cell), value))
                 .thenAccept(reply -> notes.told(release, reply, Map.of(), Map.of()));
     }
 
     private void add(Session mine) {
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = region(mine, COUNTER)
-                .getAndAdd(NumberType.LONG, offset(COUNTER), 1L)
+        var unused = Outcome.of(region(mine, COUNTER).getAndAdd(NumberType.LONG, offset(COUNTER), 1L))
                 .thenAccept(reply -> {
-                    long before = reply instanceof Reply.Done<Long> done ? done.value() : 0;
+                    long before = reply instanceof Outcome.Done<Long> done ? done.value() : 0;
                     notes.told(release, reply, Map.of(COUNTER, before), Map.of(COUNTER, before + 1));
                 });
     }
@@ -134,10 +132,10 @@ final class MemoryClient {
         long expected = region(mine, EXCHANGED).getLong(offset(EXCHANGED));
         long value = shared.value();
         AcknowledgedWrites.Release release = notes.releases();
-        var unused = region(mine, EXCHANGED)
-                .compareAndExchange(NumberType.LONG, offset(EXCHANGED), expected, value)
+        var unused = Outcome.of(
+                        region(mine, EXCHANGED).compareAndExchange(NumberType.LONG, offset(EXCHANGED), expected, value))
                 .thenAccept(reply -> {
-                    long before = reply instanceof Reply.Done<Long> done ? done.value() : 0;
+                    long before = reply instanceof Outcome.Done<Long> done ? done.value() : 0;
                     notes.told(
                             release,
                             reply,
@@ -152,10 +150,9 @@ final class MemoryClient {
             return;
         }
         long called = shared.now();
-        var unused = region(mine, cell)
-                .getVolatile(NumberType.LONG, offset(cell))
+        var unused = Outcome.of(region(mine, cell).getVolatile(NumberType.LONG, offset(cell)))
                 .thenAccept(reply -> {
-                    if (reply instanceof Reply.Done<Long> done) {
+                    if (reply instanceof Outcome.Done<Long> done) {
                         shared.order.ordered(new Operation(
                                 name + " reads",
                                 called,
@@ -173,10 +170,9 @@ final class MemoryClient {
         if (notes.own(cell).isPresent()) {
             return;
         }
-        var unused = region(mine, cell)
-                .getAcquire(NumberType.LONG, offset(cell))
+        var unused = Outcome.of(region(mine, cell).getAcquire(NumberType.LONG, offset(cell)))
                 .thenAccept(reply -> {
-                    if (reply instanceof Reply.Done<Long> done) {
+                    if (reply instanceof Outcome.Done<Long> done) {
                         shared.order.read(name, cell, done.value(), Optional.empty());
                     }
                 });
@@ -199,10 +195,11 @@ final class MemoryClient {
         release(mine);
         waits = true;
         shared.arrives();
-        CompletableFuture<Reply<BarrierResult>> passed = memory.awaitBarrier(BARRIER, MemoryWorkload.PARTIES);
+        CompletableFuture<Outcome<BarrierResult>> passed =
+                Outcome.of(memory.awaitBarrier(BARRIER, MemoryWorkload.PARTIES));
         var unused = passed.thenAccept(reply -> {
             waits = false;
-            if (reply instanceof Reply.Done<BarrierResult> done) {
+            if (reply instanceof Outcome.Done<BarrierResult> done) {
                 shared.passed(name, done.value());
             }
         });

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.consort.Group;
 import org.consort.MemberId;
-import org.consort.control.Conclusion;
+import org.consort.Outcome;
+import org.consort.control.Decision;
 import org.consort.ring.RingFactory;
 import org.consort.simulation.ControlWorkload.Application;
 import org.consort.testkit.check.Event;
@@ -80,9 +81,9 @@ class RejoinTest {
         assertEquals(there.size(), all.size(), "something is there twice, seed " + seed);
         one.conclusions.forEach((text, conclusion) -> {
             assertTrue(conclusion.isDone(), text + " has no conclusion, seed " + seed);
-            if (conclusion.join() instanceof Conclusion.Decided decided) {
-                assertEquals(decided.decision().committed(), there.contains(text), text + ", seed " + seed);
-            } else if (conclusion.join() instanceof Conclusion.Rejected) {
+            if (conclusion.join() instanceof Outcome.Done<Decision> decided) {
+                assertEquals(decided.value().committed(), there.contains(text), text + ", seed " + seed);
+            } else if (conclusion.join() instanceof Outcome.NotExecuted) {
                 assertFalse(there.contains(text), text + " was rejected, seed " + seed);
             }
         });

@@ -59,8 +59,7 @@ class AcknowledgedSurvivesTest {
         for (long number = 1; number <= 2; number++) {
             SubmissionTag tag = new SubmissionTag(A, Delivery.ATOMIC, number);
             history.add(new Event.Delivered(A, tag, number, 1, 1, number));
-            history.add(new Event.Settled(
-                    A, tag, new Outcome.Acknowledged(new Receipt(1, number), ByteBuffer.allocate(0))));
+            history.add(new Event.Settled(A, tag, new Outcome.Done<>(new Receipt(1, number), ByteBuffer.allocate(0))));
         }
         List.of(then).forEach(history::add);
         return history;

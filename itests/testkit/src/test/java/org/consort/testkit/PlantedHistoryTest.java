@@ -3,7 +3,6 @@ package org.consort.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.consort.MemberId;
@@ -76,16 +75,16 @@ class PlantedHistoryTest {
 
     @Test
     void outcome_truth_catches_a_rejected_submission_that_is_in_the_log() {
-        Outcome rejected = new Outcome.Rejected(Outcome.Reason.BUSY, "full");
+        Outcome<Receipt> rejected = new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "full");
         good.add(new Event.Settled(first().at(), first().tag(), rejected));
         assertTrue(new OutcomeTruth().violation(good).isPresent());
     }
 
     @Test
     void outcome_truth_catches_a_submission_settled_twice() {
-        good.add(new Event.Settled(first().at(), first().tag(), new Outcome.Unknown("left")));
+        good.add(new Event.Settled(first().at(), first().tag(), new Outcome.Unknown<>("left")));
         assertEquals(Optional.empty(), new OutcomeTruth().violation(good));
-        good.add(new Event.Settled(first().at(), first().tag(), new Outcome.Unknown("left")));
+        good.add(new Event.Settled(first().at(), first().tag(), new Outcome.Unknown<>("left")));
         assertTrue(new OutcomeTruth().violation(good).isPresent());
     }
 
@@ -128,8 +127,8 @@ class PlantedHistoryTest {
         }
     }
 
-    private static Outcome acknowledged(long index) {
-        return new Outcome.Acknowledged(new Receipt(1, index), ByteBuffer.allocate(0));
+    private static Outcome<Receipt> acknowledged(long index) {
+        return new Outcome.Done<>(new Receipt(1, index), new Receipt(1, index));
     }
 
     private Event.Delivered first() {

@@ -12,8 +12,10 @@ import org.consort.Delivery;
 import org.consort.Force;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.peers.Peer;
@@ -51,7 +53,7 @@ final class ForcedStackChange {
         /** Whether the group continues by itself. Then every member in reach has to answer. */
         final boolean isAutomatic;
 
-        final CompletableFuture<StackOutcome> outcome;
+        final CompletableFuture<Outcome<StackChangeResult>> outcome;
         final Map<MemberId, Offer> offers = new LinkedHashMap<>();
         final List<MemberId> asked = new ArrayList<>();
         Optional<MemberId> chosen = Optional.empty();
@@ -64,7 +66,7 @@ final class ForcedStackChange {
                 ProtocolStack stack,
                 boolean insists,
                 boolean isAutomatic,
-                CompletableFuture<StackOutcome> outcome) {
+                CompletableFuture<Outcome<StackChangeResult>> outcome) {
             this.token = token;
             this.stack = stack;
             this.insists = insists;
@@ -81,7 +83,7 @@ final class ForcedStackChange {
     }
 
     /** A user of this node forces another stack. */
-    void begin(ProtocolStack wanted, Force how, CompletableFuture<StackOutcome> outcome) {
+    void begin(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         if (!isPossible()) {
             boolean isAllowed = local.host.security().mayChange(local.self.name());
             if (isAllowed && local.joiner.forceRetained(wanted, how, outcome)) {
@@ -89,20 +91,27 @@ final class ForcedStackChange {
             }
             settle(
                     outcome,
-                    new StackOutcome.Refused("this node is not in the group: "
-                            + local.host.group().stateDetail()));
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.NOT_A_MEMBER,
+                            "this node is not in the group: "
+                                    + local.host.group().stateDetail()));
             return;
         }
         if (task != null) {
-            settle(outcome, new StackOutcome.Refused("this node forces another change already; wait for its outcome"));
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.REFUSED, "this node forces another change already; wait for its outcome"));
             return;
         }
         ProtocolStack stack = local.host.security().inner(wanted, here());
         if (!stack.transport().equals(here())) {
             settle(
                     outcome,
-                    new StackOutcome.Refused("force keeps the transport and its security, which are '" + here()
-                            + "': force the protocol first, then change those without force"));
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.REFUSED,
+                            "force keeps the transport and its security, which are '" + here()
+                                    + "': force the protocol first, then change those without force"));
             return;
         }
         LOG.warn(
@@ -203,14 +212,17 @@ final class ForcedStackChange {
         }
         if (now.chosen.isEmpty() && now.isAutomatic) {
             now.asked.removeAll(now.offers.keySet());
-            finish(now, new StackOutcome.Refused("no answer from " + now.asked + ", which may hold more"));
+            finish(
+                    now,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.REFUSED, "no answer from " + now.asked + ", which may hold more"));
         } else if (now.chosen.isEmpty()) {
             now.asked.retainAll(now.offers.keySet());
             choose(now);
         } else {
             finish(
                     now,
-                    new StackOutcome.Unknown(now.chosen.get().name()
+                    new Outcome.Unknown<>(now.chosen.get().name()
                             + ", which holds most, was told to continue and has not answered; look at the view there"));
         }
     }
@@ -262,14 +274,18 @@ final class ForcedStackChange {
             if (offer.wedged().isEmpty() && !now.insists) {
                 finish(
                         now,
-                        new StackOutcome.Refused(
+                        new Outcome.NotExecuted<>(
+                                Outcome.Reason.REFUSED,
                                 "the protocol is not wedged: it still orders at "
                                         + each.getKey().name()
                                         + ". Change the stack without force, or add --insist (in Java, Force.EVEN_IF_ORDERING), which loses what only unreachable members have"));
                 return;
             }
             if (!offer.clash().isEmpty()) {
-                finish(now, new StackOutcome.Refused(each.getKey().name() + " can't: " + offer.clash()));
+                finish(
+                        now,
+                        new Outcome.NotExecuted<>(
+                                Outcome.Reason.REFUSED, each.getKey().name() + " can't: " + offer.clash()));
                 return;
             }
             if (most.isEmpty() || offer.exceeds(most.get())) {
@@ -397,15 +413,19 @@ final class ForcedStackChange {
 
     private void conclude(Task now, Done done) {
         if (!done.why().isEmpty()) {
-            finish(now, new StackOutcome.Refused(done.why()));
+            finish(now, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, done.why()));
             return;
         }
         Set<String> missing = new TreeSet<>(done.members());
         now.offers.keySet().forEach(id -> missing.remove(id.name()));
-        finish(now, new StackOutcome.Forced(done.epoch(), done.index(), done.line(), List.copyOf(missing)));
+        finish(
+                now,
+                new Outcome.Done<>(
+                        Receipt.NONE,
+                        new StackChangeResult(done.epoch(), done.index(), done.line(), List.copyOf(missing))));
     }
 
-    private void finish(Task now, StackOutcome outcome) {
+    private void finish(Task now, Outcome<StackChangeResult> outcome) {
         task = null;
         if (now.isAutomatic) {
             LOG.info("group={} member={} continuing with the remaining copies: {}", local.name(), local.self, outcome);
@@ -415,7 +435,7 @@ final class ForcedStackChange {
         settle(now.outcome, outcome);
     }
 
-    void settle(CompletableFuture<StackOutcome> waiting, StackOutcome outcome) {
+    void settle(CompletableFuture<Outcome<StackChangeResult>> waiting, Outcome<StackChangeResult> outcome) {
         local.host.executors().callbacks().execute(() -> waiting.complete(outcome));
     }
 

@@ -18,10 +18,12 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.Receipt;
 import org.consort.Registration;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.metrics.BlockedClock;
 import org.consort.host.metrics.FlightRecorder;
@@ -36,6 +38,8 @@ import org.consort.host.runtime.Listeners;
 import org.consort.host.security.GroupSecurity;
 import org.consort.host.security.SecurityLevel;
 import org.consort.host.wire.Entries;
+import org.consort.spi.ValueFuture;
+import org.consort.spi.model.Model;
 import org.consort.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -303,7 +307,8 @@ final class HostedGroup implements Group {
         host.executors()
                 .storage()
                 .execute(() -> callbacks().execute(() -> {
-                    joined.completeExceptionally(new IllegalStateException("group " + name() + ": " + why));
+                    joined.completeExceptionally(
+                            new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "group " + name() + ": " + why));
                     left.complete(null);
                     host.executors().close();
                 }));
@@ -391,7 +396,8 @@ final class HostedGroup implements Group {
     public View view() {
         View installed = view;
         if (installed == null) {
-            throw new IllegalStateException("group " + name() + " has installed no view here yet: " + stateDetail());
+            throw new IllegalStateException("group " + name() + " has installed no view here yet: " + stateDetail()
+                    + "; wait for it with group.joined().join()");
         }
         return installed;
     }
@@ -407,14 +413,18 @@ final class HostedGroup implements Group {
     }
 
     @Override
-    public CompletableFuture<StackOutcome> changeStack(ProtocolStack wanted) {
-        return stackRequests.ask(wanted, () -> local, (of, outcome) -> of.stackChange.propose(wanted, outcome));
+    public CompletableFuture<StackChangeResult> changeStack(ProtocolStack wanted) {
+        return view == null
+                ? ValueFuture.failed(notAMember())
+                : ValueFuture.of(stackRequests.ask(
+                        wanted, () -> local, (of, outcome) -> of.stackChange.propose(wanted, outcome)));
     }
 
     @Override
-    public CompletableFuture<StackOutcome> changeStack(ProtocolStack wanted, Force force) {
+    public CompletableFuture<StackChangeResult> changeStack(ProtocolStack wanted, Force force) {
         Objects.requireNonNull(force, "force");
-        return stackRequests.ask(wanted, () -> local, (of, outcome) -> of.forcedChange.begin(wanted, force, outcome));
+        return ValueFuture.of(
+                stackRequests.ask(wanted, () -> local, (of, outcome) -> of.forcedChange.begin(wanted, force, outcome)));
     }
 
     @Override
@@ -423,28 +433,32 @@ final class HostedGroup implements Group {
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
+    public CompletableFuture<Receipt> submit(ByteBuffer payload, Delivery level) {
         return submit(Entries.MESSAGE_TARGET, payload, level);
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(ByteBuffer payload, String id) {
+    public CompletableFuture<Receipt> submit(ByteBuffer payload, String id) {
         return submit(Entries.ONCE_TARGET, Entries.once(Message.checkId(id), payload), Delivery.ATOMIC);
     }
 
-    private CompletableFuture<Outcome> submit(int target, ByteBuffer payload, Delivery level) {
+    private CompletableFuture<Receipt> submit(int target, ByteBuffer payload, Delivery level) {
         LocalMember to = local;
-        return to == null ? rejected() : to.submit(Entries.MESSAGE, target, payload, level);
+        return to == null || view == null
+                ? ValueFuture.failed(notAMember())
+                : to.submissions.submitMessage(target, payload, level);
     }
 
     @Override
-    public CompletableFuture<Outcome> readPoint() {
+    public CompletableFuture<Receipt> readPoint() {
         LocalMember of = local;
-        return of == null ? rejected() : of.reads.point();
+        return of == null || view == null ? ValueFuture.failed(notAMember()) : ValueFuture.of(of.reads.point());
     }
 
-    private CompletableFuture<Outcome> rejected() {
-        return CompletableFuture.completedFuture(new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, stateDetail()));
+    private Outcome.Failure<?> notAMember() {
+        return view == null
+                ? Model.notJoined(this)
+                : new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, stateDetail());
     }
 
     @Override

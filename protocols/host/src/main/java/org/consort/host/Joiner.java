@@ -12,8 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Force;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
 import org.consort.host.Seeds.Seed;
 import org.consort.host.Seeds.Status;
 import org.consort.host.models.StateMachines;
@@ -67,7 +69,8 @@ final class Joiner {
      *
      * @param round after which it is decided, so that each node in reach has been asked since
      */
-    private record ForceRequest(String protocol, Force how, int round, CompletableFuture<StackOutcome> outcome) {}
+    private record ForceRequest(
+            String protocol, Force how, int round, CompletableFuture<Outcome<StackChangeResult>> outcome) {}
 
     Joiner(LocalMember local, Collection<String> learned) {
         this.local = local;
@@ -427,11 +430,13 @@ final class Joiner {
             local.membership.continueAlone(forced.isPresent());
             forced.ifPresent(request -> local.forcedChange.settle(
                     request.outcome(),
-                    new StackOutcome.Forced(
-                            local.membership.epoch(),
-                            head.lastIndex(),
-                            local.view().line(),
-                            List.copyOf(others))));
+                    new Outcome.Done<>(
+                            Receipt.NONE,
+                            new StackChangeResult(
+                                    local.membership.epoch(),
+                                    head.lastIndex(),
+                                    local.view().line(),
+                                    List.copyOf(others)))));
             forced = Optional.empty();
         }
     }
@@ -442,7 +447,7 @@ final class Joiner {
     }
 
     /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */
-    boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<StackOutcome> outcome) {
+    boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         if (offers() == 0 || receiver != null || restoring) {
             return false;
         }
@@ -466,7 +471,8 @@ final class Joiner {
     }
 
     private void refuseForce(String why) {
-        forced.ifPresent(request -> local.forcedChange.settle(request.outcome(), new StackOutcome.Refused(why)));
+        forced.ifPresent(request ->
+                local.forcedChange.settle(request.outcome(), new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, why)));
         forced = Optional.empty();
     }
 

@@ -13,11 +13,9 @@ import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.Outcome.Reason;
-import org.consort.Outcome.Rejected;
 import org.consort.Receipt;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.wire.Entries;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Protocol;
 
 /**
@@ -33,13 +31,14 @@ final class LinearizableReads {
     /** Requests in flight: two, so that a read that arrives during one request need not wait for its answer. */
     private static final int QUESTIONS_LIMIT = 2;
 
-    private record Ask(Consumer<Outcome> then, long untilNanos) {}
+    private record Ask(Consumer<Outcome<Receipt>> then, long untilNanos) {}
 
     private final LocalMember local;
     private final long timeoutNanos;
     private final ReentrantLock lock = new ReentrantLock();
-    private List<Consumer<Outcome>> fresh = new ArrayList<>();
-    private Rejected refusal = new Rejected(Reason.NOT_A_MEMBER, "this node is not in the group yet");
+    private List<Consumer<Outcome<Receipt>>> fresh = new ArrayList<>();
+    private Outcome.NotExecuted<?> refusal =
+            new Outcome.NotExecuted<>(Reason.NOT_A_MEMBER, "this node is not in the group yet");
     private boolean open;
     private int taken;
     private final Deque<Ask> waiting = new ArrayDeque<>();
@@ -54,10 +53,11 @@ final class LinearizableReads {
     }
 
     /** The same for users, answered on the callback thread. A rejection may be immediate. */
-    CompletableFuture<Outcome> point() {
-        CompletableFuture<Outcome> future = local.host.executors().callbacks().future();
+    CompletableFuture<Outcome<Receipt>> point() {
+        CompletableFuture<Outcome<Receipt>> future =
+                local.host.executors().callbacks().future();
         ask(outcome -> {
-            if (outcome instanceof Rejected) {
+            if (outcome instanceof Outcome.NotExecuted) {
                 future.complete(outcome);
             } else {
                 local.host.executors().callbacks().complete(() -> future.complete(outcome));
@@ -70,15 +70,15 @@ final class LinearizableReads {
      * Calls back on the group's thread once this member has applied all that was acknowledged when this was called. If that is impossible,
      * the callback gets a rejection: immediately on the calling thread, or later on the callback thread. Any thread.
      */
-    void ask(Consumer<Outcome> then) {
+    void ask(Consumer<Outcome<Receipt>> then) {
         boolean wake = false;
-        Rejected refused = null;
+        Outcome.NotExecuted<?> refused = null;
         lock.lock();
         try {
             if (!open) {
                 refused = refusal;
             } else if (taken == LIMIT) {
-                refused = new Rejected(Reason.BUSY, LIMIT + " reads wait already; try again later");
+                refused = new Outcome.NotExecuted<>(Reason.BUSY, LIMIT + " reads wait already; try again later");
             } else {
                 taken++;
                 wake = fresh.isEmpty();
@@ -88,7 +88,7 @@ final class LinearizableReads {
             lock.unlock();
         }
         if (refused != null) {
-            then.accept(refused);
+            then.accept(refused.asFailure());
         } else if (wake) {
             local.execute(() -> {});
         }
@@ -127,7 +127,7 @@ final class LinearizableReads {
     private void take(long nowNanos) {
         lock.lock();
         try {
-            for (Consumer<Outcome> then : fresh) {
+            for (Consumer<Outcome<Receipt>> then : fresh) {
                 waiting.add(new Ask(then, nowNanos + timeoutNanos));
             }
             fresh.clear();
@@ -143,14 +143,14 @@ final class LinearizableReads {
                 .thenAccept(outcome -> local.execute(() -> ordered(token, outcome)));
     }
 
-    private void ordered(long token, Outcome outcome) {
+    private void ordered(long token, Outcome<?> outcome) {
         List<Ask> all = ordered.remove(token);
         if (all == null) {
             return;
         }
-        if (outcome instanceof Outcome.Acknowledged) {
+        if (outcome instanceof Outcome.Done) {
             ready.addAll(all);
-        } else if (outcome instanceof Rejected rejected) {
+        } else if (outcome instanceof Outcome.NotExecuted<?> rejected) {
             all.forEach(ask -> reject(ask, rejected));
         } else {
             waiting.addAll(all);
@@ -170,8 +170,8 @@ final class LinearizableReads {
         if (ready.isEmpty()) {
             return;
         }
-        Outcome upTo = new Outcome.Acknowledged(
-                new Receipt(local.epochs.number(), local.applier.lastIndex()), StateMachine.NOTHING);
+        Receipt position = new Receipt(local.epochs.number(), local.applier.lastIndex());
+        Outcome<Receipt> upTo = new Outcome.Done<>(position, position);
         List<Ask> now = List.copyOf(ready);
         ready.clear();
         now.forEach(ask -> answer(ask, upTo));
@@ -195,7 +195,7 @@ final class LinearizableReads {
         ordered.values().forEach(all -> all.removeIf(ask -> isLate(ask, nowNanos, late)));
         if (!late.isEmpty()) {
             String why = local.membership.stalled();
-            Rejected blocked = new Rejected(
+            Outcome.NotExecuted<?> blocked = new Outcome.NotExecuted<>(
                     Reason.BLOCKED,
                     "no answer within read.timeout.ms"
                             + (why.isEmpty() ? "; too few members can be reached, or they are slow" : ": " + why));
@@ -209,7 +209,7 @@ final class LinearizableReads {
 
     /** The member has ended: rejects all waiting reads and all new ones. */
     void close(String why) {
-        Rejected rejected = new Rejected(Reason.NOT_A_MEMBER, why);
+        Outcome.NotExecuted<?> rejected = new Outcome.NotExecuted<>(Reason.NOT_A_MEMBER, why);
         lock.lock();
         try {
             open = false;
@@ -228,15 +228,15 @@ final class LinearizableReads {
         all.forEach(ask -> reject(ask, rejected));
     }
 
-    private void answer(Ask ask, Outcome outcome) {
+    private void answer(Ask ask, Outcome<Receipt> outcome) {
         release();
         ask.then().accept(outcome);
     }
 
     /** Runs on the callback thread: what a user has chained to the future may block, and the group's thread must not. */
-    private void reject(Ask ask, Rejected rejected) {
+    private void reject(Ask ask, Outcome.NotExecuted<?> rejected) {
         release();
-        local.host.executors().callbacks().complete(() -> ask.then().accept(rejected));
+        local.host.executors().callbacks().complete(() -> ask.then().accept(rejected.asFailure()));
     }
 
     private void release() {

@@ -167,7 +167,7 @@ final class LocalMember {
                 bounds.messageBytes(),
                 "this node is not in the group yet",
                 this::wake,
-                host.executors().callbacks()::future);
+                host.executors().callbacks().waitCheck());
     }
 
     // ---- what the parts ask for
@@ -260,7 +260,7 @@ final class LocalMember {
     }
 
     /** Submits from any thread. */
-    CompletableFuture<Outcome> submit(int kind, int target, ByteBuffer payload, Delivery level) {
+    CompletableFuture<Outcome<ByteBuffer>> submit(int kind, int target, ByteBuffer payload, Delivery level) {
         return submissions.submit(kind, target, payload, level);
     }
 

@@ -55,7 +55,7 @@ final class ModelBundleUpdates {
             this.gone = gone;
         }
 
-        Outcome.Rejected refusal() {
+        Outcome.NotExecuted<?> refusal() {
             return ModelBundleUpdates.refusal(slot.name());
         }
     }
@@ -69,8 +69,8 @@ final class ModelBundleUpdates {
     }
 
     /** The answer to submitters while a model is being updated. */
-    static Outcome.Rejected refusal(String name) {
-        return new Outcome.Rejected(
+    static Outcome.NotExecuted<?> refusal(String name) {
+        return new Outcome.NotExecuted<>(
                 Outcome.Reason.BUSY, "model '" + name + "' is being replaced at this node; try again in a moment");
     }
 

@@ -9,6 +9,7 @@ import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.Receipt;
 import org.consort.host.wire.Entries;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
@@ -19,7 +20,7 @@ final class ModelContext implements StateMachineContext {
     private final LocalMember local;
     private final int slot;
     private final int target;
-    private volatile Optional<Outcome.Rejected> refusal = Optional.empty();
+    private volatile Optional<Outcome.NotExecuted<?>> refusal = Optional.empty();
     private final AtomicInteger entering = new AtomicInteger();
     private volatile boolean over;
 
@@ -30,7 +31,7 @@ final class ModelContext implements StateMachineContext {
     }
 
     /** From now on, everything that the machine submits is rejected with this, if it is present. Any thread. */
-    void refuse(Optional<Outcome.Rejected> with) {
+    void refuse(Optional<Outcome.NotExecuted<?>> with) {
         refusal = with;
     }
 
@@ -50,12 +51,12 @@ final class ModelContext implements StateMachineContext {
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
+    public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
         entering.incrementAndGet();
         try {
-            Optional<Outcome.Rejected> refused = refusal;
+            Optional<Outcome.NotExecuted<?>> refused = refusal;
             return refused.isPresent()
-                    ? CompletableFuture.completedFuture(refused.get())
+                    ? CompletableFuture.completedFuture(refused.get().asFailure())
                     : local.submit(Entries.MESSAGE, target, payload, level);
         } finally {
             entering.decrementAndGet();
@@ -63,17 +64,17 @@ final class ModelContext implements StateMachineContext {
     }
 
     @Override
-    public void readPoint(Consumer<Outcome> then) {
-        Optional<Outcome.Rejected> refused = refusal;
+    public void readPoint(Consumer<Outcome<Receipt>> then) {
+        Optional<Outcome.NotExecuted<?>> refused = refusal;
         if (refused.isPresent()) {
-            then.accept(refused.get());
+            then.accept(refused.get().asFailure());
             return;
         }
         local.reads.ask(outcome -> {
             // A machine whose state was saved meanwhile, for an update, gets nothing from the log any more.
-            Optional<Outcome.Rejected> busy = refusal;
-            if (outcome instanceof Outcome.Acknowledged && busy.isPresent()) {
-                callback(() -> then.accept(busy.get()));
+            Optional<Outcome.NotExecuted<?>> busy = refusal;
+            if (outcome instanceof Outcome.Done && busy.isPresent()) {
+                callback(() -> then.accept(busy.get().asFailure()));
             } else {
                 then.accept(outcome);
             }

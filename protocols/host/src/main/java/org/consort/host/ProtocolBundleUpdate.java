@@ -5,7 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
-import org.consort.StackOutcome;
+import org.consort.Outcome;
+import org.consort.StackChangeResult;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -73,12 +74,12 @@ final class ProtocolBundleUpdate {
     /** Proposes that the group continues in another epoch with the same stack. */
     private void ask() {
         asking = true;
-        CompletableFuture<StackOutcome> outcome = new CompletableFuture<>();
+        CompletableFuture<Outcome<StackChangeResult>> outcome = new CompletableFuture<>();
         local.stackChange.restart(outcome);
         var unused = outcome.thenAccept(decided -> local.execute(() -> {
             asking = false;
             askAgainNanos = local.now() + AGAIN_NANOS;
-            if (!(decided instanceof StackOutcome.Changed)) {
+            if (!(decided instanceof Outcome.Done)) {
                 LOG.info("group={} no epoch for another version of the protocol yet: {}", local.name(), decided);
             }
         }));

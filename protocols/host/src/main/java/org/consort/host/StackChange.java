@@ -2,6 +2,7 @@ package org.consort.host;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +10,8 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.epochs.StackVote;
 import org.consort.host.metrics.GroupCounters.Count;
@@ -41,7 +43,7 @@ final class StackChange {
     private final LocalMember local;
     private final StackVote vote = new StackVote();
     private final TransportMigration migration;
-    private final Map<Long, CompletableFuture<StackOutcome>> own = new HashMap<>();
+    private final Map<Long, CompletableFuture<Outcome<StackChangeResult>>> own = new HashMap<>();
     private Optional<StackVote.Decision.Change> decided = Optional.empty();
     private StackEntry.@Nullable Answer unsent;
     /** Number of the view in which an answer is due; 0 if none is. */
@@ -55,42 +57,50 @@ final class StackChange {
     }
 
     /** A user of this node wants another stack. */
-    void propose(ProtocolStack wanted, CompletableFuture<StackOutcome> outcome) {
+    void propose(ProtocolStack wanted, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         if (local.phase() != LocalMember.Phase.MEMBER) {
             settle(
                     outcome,
-                    new StackOutcome.Refused("this node is not in the group: "
-                            + local.host.group().stateDetail()));
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.NOT_A_MEMBER,
+                            "this node is not in the group: "
+                                    + local.host.group().stateDetail()));
             return;
         }
         String stopped = local.orderingWatchdog.trouble();
         if (!stopped.isEmpty()) {
-            settle(outcome, new StackOutcome.Refused("the group can't decide on a change: " + stopped));
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.BLOCKED, "the group can't decide on a change: " + stopped));
             return;
         }
         ProtocolStack stack = local.host.security().inner(wanted, local.paths.main().transport);
         Optional<String> clash = local.membership.clash(stack, local.view());
         if (clash.isPresent()) {
-            settle(outcome, new StackOutcome.Refused(local.self.name() + " can't: " + clash.get()));
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, local.self.name() + " can't: " + clash.get()));
             return;
         }
         long token = local.host.environment().random();
         own.put(token, outcome);
         submit(new StackEntry.Proposal(token, stack)).thenAccept(result -> {
-            if (result instanceof Outcome.Rejected rejected) {
-                local.execute(() -> conclude(token, new StackOutcome.Refused(rejected.detail())));
+            if (result instanceof Outcome.NotExecuted<?> rejected) {
+                local.execute(() -> conclude(token, rejected.asFailure()));
             }
         });
     }
 
     /** This node needs another epoch of the current stack. */
-    void restart(CompletableFuture<StackOutcome> outcome) {
+    void restart(CompletableFuture<Outcome<StackChangeResult>> outcome) {
         long token = local.host.environment().random();
         own.put(token, outcome);
         ProtocolStack present = local.membership.published();
         submit(new StackEntry.Proposal(token, present, true)).thenAccept(result -> {
-            if (!(result instanceof Outcome.Acknowledged)) {
-                local.execute(() -> conclude(token, new StackOutcome.Refused(String.valueOf(result))));
+            if (!(result instanceof Outcome.Done)) {
+                local.execute(() ->
+                        conclude(token, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, String.valueOf(result))));
             }
         });
     }
@@ -151,7 +161,7 @@ final class StackChange {
                 migration.drop();
                 local.pauses.fell();
             }
-            conclude(refusal.token(), new StackOutcome.Refused(refusal.why()));
+            conclude(refusal.token(), new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, refusal.why()));
         }
     }
 
@@ -209,9 +219,9 @@ final class StackChange {
             return;
         }
         letGo();
-        CompletableFuture<Outcome> taken = submit(answer);
+        CompletableFuture<Outcome<ByteBuffer>> taken = submit(answer);
         // A refusal is known immediately: the submission queue is full, or closed for now.
-        boolean refused = taken.isDone() && taken.join() instanceof Outcome.Rejected;
+        boolean refused = taken.isDone() && taken.join() instanceof Outcome.NotExecuted;
         unsent = refused ? answer : null;
         if (!refused && answer.agrees() && isPending(answer.token())) {
             local.submissions.hold();
@@ -246,7 +256,9 @@ final class StackChange {
         owedFor = 0;
         unsent = null;
         fallen.ifPresent(token -> conclude(
-                token, new StackOutcome.Refused("the group was forced to go on before all had agreed to this")));
+                token,
+                new Outcome.NotExecuted<>(
+                        Outcome.Reason.REFUSED, "the group was forced to go on before all had agreed to this")));
     }
 
     /** What the log decided in the block or view that has just been applied. Asking clears it. */
@@ -263,29 +275,33 @@ final class StackChange {
     void made(StackVote.Decision.Change change, long epoch, long lastIndex) {
         migration.arrived();
         unsent = new StackEntry.Answer(change.token(), local.view().number(), true, "");
-        conclude(change.token(), new StackOutcome.Changed(epoch, lastIndex));
+        conclude(
+                change.token(),
+                new Outcome.Done<>(
+                        Receipt.NONE,
+                        new StackChangeResult(epoch, lastIndex, local.view().line(), List.of())));
     }
 
-    private void conclude(long token, StackOutcome outcome) {
-        CompletableFuture<StackOutcome> waiting = own.remove(token);
+    private void conclude(long token, Outcome<StackChangeResult> outcome) {
+        CompletableFuture<Outcome<StackChangeResult>> waiting = own.remove(token);
         if (waiting != null) {
             settle(waiting, outcome);
         }
     }
 
-    private void settle(CompletableFuture<StackOutcome> waiting, StackOutcome outcome) {
+    private void settle(CompletableFuture<Outcome<StackChangeResult>> waiting, Outcome<StackChangeResult> outcome) {
         local.host.executors().callbacks().execute(() -> waiting.complete(outcome));
     }
 
-    private CompletableFuture<Outcome> submit(StackEntry entry) {
+    private CompletableFuture<Outcome<ByteBuffer>> submit(StackEntry entry) {
         ByteBuffer bytes = ByteBuffer.wrap(entry.write(new ByteWriter()).toBytes());
         return local.submissions.submit(Entries.STACK, Entries.MESSAGE_TARGET, bytes, Delivery.ATOMIC);
     }
 
     /** Ends the wait of this node's callers: the member ends, or nothing is ordered. */
     void giveUp(String why) {
-        for (CompletableFuture<StackOutcome> waiting : own.values()) {
-            settle(waiting, new StackOutcome.Unknown(why));
+        for (CompletableFuture<Outcome<StackChangeResult>> waiting : own.values()) {
+            settle(waiting, new Outcome.Unknown<>(why));
         }
         own.clear();
     }

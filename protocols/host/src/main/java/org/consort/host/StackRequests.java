@@ -7,8 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.consort.host.security.SecurityLevel;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,8 @@ final class StackRequests {
 
     private final Supplier<String> why;
     private final Consumer<Runnable> callbacks;
-    private final Supplier<CompletableFuture<StackOutcome>> futures;
-    private final Set<CompletableFuture<StackOutcome>> open = ConcurrentHashMap.newKeySet();
+    private final Supplier<CompletableFuture<Outcome<StackChangeResult>>> futures;
+    private final Set<CompletableFuture<Outcome<StackChangeResult>>> open = ConcurrentHashMap.newKeySet();
 
     /** The current member; null if there is none. */
     interface Now {
@@ -32,17 +33,22 @@ final class StackRequests {
     }
 
     StackRequests(
-            Supplier<String> why, Consumer<Runnable> callbacks, Supplier<CompletableFuture<StackOutcome>> futures) {
+            Supplier<String> why,
+            Consumer<Runnable> callbacks,
+            Supplier<CompletableFuture<Outcome<StackChangeResult>>> futures) {
         this.why = why;
         this.callbacks = callbacks;
         this.futures = futures;
     }
 
     /** Asks the current member to change the stack to this one. */
-    CompletableFuture<StackOutcome> ask(
-            ProtocolStack wanted, Now now, BiConsumer<LocalMember, CompletableFuture<StackOutcome>> request) {
+    CompletableFuture<Outcome<StackChangeResult>> ask(
+            ProtocolStack wanted,
+            Now now,
+            BiConsumer<LocalMember, CompletableFuture<Outcome<StackChangeResult>>> request) {
         return flaw(wanted)
-                .map(flaw -> CompletableFuture.<StackOutcome>completedFuture(new StackOutcome.Refused(flaw)))
+                .map(flaw -> CompletableFuture.<Outcome<StackChangeResult>>completedFuture(
+                        new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, flaw)))
                 .orElseGet(() -> ask(now, request));
     }
 
@@ -66,13 +72,13 @@ final class StackRequests {
         }
     }
 
-    private CompletableFuture<StackOutcome> ask(
-            Now now, BiConsumer<LocalMember, CompletableFuture<StackOutcome>> request) {
-        CompletableFuture<StackOutcome> outcome = futures.get();
+    private CompletableFuture<Outcome<StackChangeResult>> ask(
+            Now now, BiConsumer<LocalMember, CompletableFuture<Outcome<StackChangeResult>>> request) {
+        CompletableFuture<Outcome<StackChangeResult>> outcome = futures.get();
         LocalMember of = now.local();
         if (of == null) {
             // At once: a group that was left has no callbacks any more.
-            outcome.complete(new StackOutcome.Refused(outside(why.get())));
+            outcome.complete(new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, outside(why.get())));
             return outcome;
         }
         open.add(outcome);
@@ -81,15 +87,15 @@ final class StackRequests {
         if (now.local() != of) {
             // The member is ending or has ended. Its open requests may have been answered before this one was among
             // them.
-            outcome.complete(new StackOutcome.Unknown(outside(why.get())));
+            outcome.complete(new Outcome.Unknown<>(outside(why.get())));
         }
         return outcome.copy();
     }
 
     /** The member has ended. */
     void giveUp(String because) {
-        for (CompletableFuture<StackOutcome> each : open) {
-            callbacks.accept(() -> each.complete(new StackOutcome.Unknown(outside(because))));
+        for (CompletableFuture<Outcome<StackChangeResult>> each : open) {
+            callbacks.accept(() -> each.complete(new Outcome.Unknown<>(outside(because))));
         }
     }
 

@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class TransportMigration {
     }
 
     private final LocalMember local;
-    private final Function<StackEntry, CompletableFuture<Outcome>> log;
+    private final Function<StackEntry, CompletableFuture<Outcome<ByteBuffer>>> log;
     private final long retryNanos;
     private long token;
     private String to = "";
@@ -50,7 +51,7 @@ final class TransportMigration {
     private long inView;
     private int fewestMissing;
 
-    TransportMigration(LocalMember local, Function<StackEntry, CompletableFuture<Outcome>> log) {
+    TransportMigration(LocalMember local, Function<StackEntry, CompletableFuture<Outcome<ByteBuffer>>> log) {
         this.local = local;
         this.log = log;
         this.retryNanos = local.host.settings().timing().heartbeatNanos();
@@ -152,7 +153,7 @@ final class TransportMigration {
         announced = true;
         long proposal = token;
         log.apply(new StackEntry.Endpoint(proposal, path.address)).thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Rejected) {
+            if (outcome instanceof Outcome.NotExecuted) {
                 local.execute(() -> {
                     announced &= token != proposal;
                     announceNanos = local.now() + retryNanos;

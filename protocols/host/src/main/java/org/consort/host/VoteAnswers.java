@@ -102,7 +102,8 @@ final class VoteAnswers {
         local.submissions
                 .submit(Entries.TALLY, Entries.MESSAGE_TARGET, ByteBuffer.wrap(tally), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Outcome.Reason.BUSY) {
+                    if (outcome instanceof Outcome.NotExecuted<?> rejected
+                            && rejected.reason() == Outcome.Reason.BUSY) {
                         local.execute(() -> waiting.add(tally));
                     }
                 });

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -135,11 +136,11 @@ class EjectionTest {
         ejectSelf(cluster, "a");
         cluster.network.run(10);
 
-        CompletableFuture<Outcome> late = cluster.history("a").add("late");
+        CompletableFuture<Outcome<ByteBuffer>> late = cluster.history("a").add("late");
         add(cluster, "b", "vote");
         cluster.network.run(100);
 
-        assertInstanceOf(Outcome.Rejected.class, late.join());
+        assertInstanceOf(Outcome.NotExecuted.class, late.join());
         assertTrue(cluster.history("b").tallies.values().stream().noneMatch(t -> t.containsValue("a")));
         cluster.awaitTogether("b", "c");
     }
@@ -149,9 +150,9 @@ class EjectionTest {
     }
 
     private static void add(TestCluster cluster, String at, String text) {
-        CompletableFuture<Outcome> outcome = cluster.history(at).add(text);
+        CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history(at).add(text);
         cluster.network.await("an outcome", outcome::isDone);
-        assertInstanceOf(Outcome.Acknowledged.class, outcome.join());
+        assertInstanceOf(Outcome.Done.class, outcome.join());
     }
 
     private static void awaitBack(TestCluster cluster, String name, MemberId before, String... all) {

@@ -20,6 +20,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.Receipt;
 import org.junit.jupiter.api.Test;
 
 class FailureTest {
@@ -59,9 +60,9 @@ class FailureTest {
         cluster.kill("b");
         cluster.awaitTogether("c");
 
-        CompletableFuture<Outcome> outcome = cluster.history("c").add("alone");
+        CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history("c").add("alone");
         cluster.network.await("an outcome", outcome::isDone);
-        assertInstanceOf(Outcome.Acknowledged.class, outcome.join());
+        assertInstanceOf(Outcome.Done.class, outcome.join());
     }
 
     @Test
@@ -72,7 +73,7 @@ class FailureTest {
 
         cluster.transport("c").pause();
         cluster.awaitTogether("a", "b");
-        CompletableFuture<Outcome> meanwhile = cluster.history("a").add("meanwhile");
+        CompletableFuture<Outcome<ByteBuffer>> meanwhile = cluster.history("a").add("meanwhile");
         cluster.network.await("an outcome", meanwhile::isDone);
         cluster.transport("c").resume();
         cluster.awaitTogether("a", "b", "c");
@@ -88,16 +89,16 @@ class FailureTest {
         cluster.startAll("a", "b", "c");
         cluster.network.cutBoth("at-c", "at-a");
         cluster.network.cutBoth("at-c", "at-b");
-        CompletableFuture<Outcome> sent = cluster.history("c").add("sent");
+        CompletableFuture<Outcome<ByteBuffer>> sent = cluster.history("c").add("sent");
         cluster.network.run(10);
-        CompletableFuture<Outcome> kept = cluster.history("c").add("kept");
+        CompletableFuture<Outcome<ByteBuffer>> kept = cluster.history("c").add("kept");
         cluster.awaitTogether("a", "b");
         cluster.network.heal();
         cluster.awaitTogether("a", "b", "c");
         cluster.network.run(10);
 
         assertInstanceOf(Outcome.Unknown.class, sent.join());
-        assertInstanceOf(Outcome.Rejected.class, kept.join());
+        assertInstanceOf(Outcome.NotExecuted.class, kept.join());
     }
 
     /** The others then learn its view only from its request to yield. */
@@ -198,11 +199,12 @@ class FailureTest {
         cluster.network.cutBoth("at-c", "at-b");
         cluster.awaitTogether("a", "b");
         cluster.awaitTogether("c");
-        CompletableFuture<Outcome> one = cluster.history("c").add("only here");
-        CompletableFuture<Outcome> two = cluster.history("a").add("there");
+        CompletableFuture<Outcome<ByteBuffer>> one = cluster.history("c").add("only here");
+        CompletableFuture<Outcome<ByteBuffer>> two = cluster.history("a").add("there");
         cluster.network.await("outcomes", () -> one.isDone() && two.isDone());
         for (int i = 0; i < messages; i++) {
-            CompletableFuture<Outcome> outcome = cluster.group("c").submit(ByteBuffer.allocate(100_000));
+            CompletableFuture<Outcome<Receipt>> outcome =
+                    Outcome.of(cluster.group("c").submit(ByteBuffer.allocate(100_000)));
             cluster.network.await("an outcome", outcome::isDone);
         }
 
@@ -219,13 +221,13 @@ class FailureTest {
     void a_member_leaves_in_good_order_with_all_it_submitted() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.startAll("a", "b", "c");
-        CompletableFuture<Outcome> last = cluster.history("a").add("last words");
+        CompletableFuture<Outcome<ByteBuffer>> last = cluster.history("a").add("last words");
         CompletableFuture<Void> left = cluster.group("a").leave();
         cluster.network.await("gone", left::isDone);
         cluster.groups.remove("a");
         cluster.awaitTogether("b", "c");
 
-        assertInstanceOf(Outcome.Acknowledged.class, last.join());
+        assertInstanceOf(Outcome.Done.class, last.join());
         assertEquals("0", cluster.group("b").statistics().get("suspicions"));
     }
 
@@ -233,7 +235,7 @@ class FailureTest {
     void a_model_that_throws_stops_its_member_loudly_and_nobody_hangs() {
         TestCluster cluster = new TestCluster();
         cluster.startAll("a");
-        CompletableFuture<Outcome> outcome = cluster.history("a").add("boom");
+        CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history("a").add("boom");
         cluster.network.await("an outcome", outcome::isDone);
 
         assertInstanceOf(Outcome.Unknown.class, outcome.join());
@@ -285,22 +287,23 @@ class FailureTest {
         cluster.startAll("a", "b");
         cluster.group("b").listen(new GroupListener() {});
         cluster.network.hold("b/consort-orders-callbacks");
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        List<CompletableFuture<Outcome<Receipt>>> outcomes = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
-            outcomes.add(cluster.group("a").submit(ByteBuffer.allocate(1000)));
+            outcomes.add(Outcome.of(cluster.group("a").submit(ByteBuffer.allocate(1000))));
             if (i % 10 == 0) {
                 cluster.network.run(1);
             }
         }
-        assertTrue(outcomes.stream().anyMatch(o -> o.isDone() && o.join() instanceof Outcome.Rejected));
+        assertTrue(outcomes.stream().anyMatch(o -> o.isDone() && o.join() instanceof Outcome.NotExecuted));
         assertTrue(Long.parseLong(cluster.group("b").statistics().get("callbacks.bytes")) < 1 << 20);
         assertEquals(2, cluster.group("a").view().size());
 
         cluster.network.letGo("b/consort-orders-callbacks");
         cluster.network.run(1000);
-        CompletableFuture<Outcome> after = cluster.group("a").submit(ByteBuffer.allocate(10));
+        CompletableFuture<Outcome<Receipt>> after =
+                Outcome.of(cluster.group("a").submit(ByteBuffer.allocate(10)));
         cluster.network.await("an outcome", after::isDone);
-        assertInstanceOf(Outcome.Acknowledged.class, after.join());
+        assertInstanceOf(Outcome.Done.class, after.join());
     }
 
     @Test
@@ -314,9 +317,10 @@ class FailureTest {
         cluster.network.hold("a/consort-orders-transfer");
         cluster.network.hold("b/consort-orders-transfer");
         for (int i = 0; i < 200; i++) {
-            CompletableFuture<Outcome> outcome = cluster.group("a").submit(ByteBuffer.allocate(1000));
+            CompletableFuture<Outcome<Receipt>> outcome =
+                    Outcome.of(cluster.group("a").submit(ByteBuffer.allocate(1000)));
             cluster.network.await("an outcome", outcome::isDone);
-            assertInstanceOf(Outcome.Acknowledged.class, outcome.join(), "at " + i);
+            assertInstanceOf(Outcome.Done.class, outcome.join(), "at " + i);
         }
     }
 

@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import jdk.jfr.Recording;
 import org.consort.Group;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +40,8 @@ class FlightRecorderTest {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.startAll("a", "b", "c");
         ProtocolStack narrow = ProtocolStack.of("sequencer").with("window", "2");
-        CompletableFuture<StackOutcome> changed = cluster.group("a").changeStack(narrow);
+        CompletableFuture<Outcome<StackChangeResult>> changed =
+                Outcome.of(cluster.group("a").changeStack(narrow));
         cluster.network.await("a change", changed::isDone);
         cluster.network.await(
                 "its pause",

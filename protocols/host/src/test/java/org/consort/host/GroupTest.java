@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +20,10 @@ class GroupTest {
         Group group = cluster.start("a");
 
         cluster.network.await("founding", () -> group.joined().isDone());
-        CompletableFuture<Outcome> first = cluster.history("a").add("x");
+        CompletableFuture<Outcome<ByteBuffer>> first = cluster.history("a").add("x");
         cluster.network.await("an outcome", first::isDone);
 
-        Outcome.Acknowledged done = assertInstanceOf(Outcome.Acknowledged.class, first.join());
+        Outcome.Done<?> done = assertInstanceOf(Outcome.Done.class, first.join());
         assertEquals(2, done.receipt().index());
         assertEquals(List.of("x"), cluster.history("a").entries);
         assertEquals(1, group.view().number());
@@ -51,7 +52,7 @@ class GroupTest {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.startAll("a", "b", "c");
 
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             for (String name : List.of("a", "b", "c")) {
                 outcomes.add(cluster.history(name).add(name + i));
@@ -60,7 +61,7 @@ class GroupTest {
         cluster.network.await("outcomes", () -> outcomes.stream().allMatch(CompletableFuture::isDone));
         cluster.network.run(100);
 
-        assertTrue(outcomes.stream().allMatch(o -> o.join() instanceof Outcome.Acknowledged));
+        assertTrue(outcomes.stream().allMatch(o -> o.join() instanceof Outcome.Done));
         assertEquals(150, cluster.history("a").entries.size());
         assertEquals(cluster.history("a").entries, cluster.history("b").entries);
         assertEquals(cluster.history("a").entries, cluster.history("c").entries);

@@ -84,11 +84,11 @@ final class HistoryModel implements StateMachine {
         this.context = context;
     }
 
-    CompletableFuture<Outcome> add(String text) {
+    CompletableFuture<Outcome<ByteBuffer>> add(String text) {
         return context.submit(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), Delivery.ATOMIC);
     }
 
-    CompletableFuture<Outcome> add(byte[] bytes) {
+    CompletableFuture<Outcome<ByteBuffer>> add(byte[] bytes) {
         return context.submit(ByteBuffer.wrap(bytes), Delivery.ATOMIC);
     }
 

@@ -26,10 +26,10 @@ class HostileFramesTest {
             cluster.transport("a").inject("orders", cluster.group("b").self(), ByteBuffer.wrap(frame));
             cluster.network.run(1);
         }
-        CompletableFuture<Outcome> outcome = cluster.history("a").add("alive");
+        CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history("a").add("alive");
         cluster.network.await("an outcome", outcome::isDone);
 
-        assertInstanceOf(Outcome.Acknowledged.class, outcome.join());
+        assertInstanceOf(Outcome.Done.class, outcome.join());
         assertTrue(Long.parseLong(cluster.group("a").statistics().get("frames.bad")) > 1_000);
         assertEquals(2, cluster.group("a").view().size());
     }

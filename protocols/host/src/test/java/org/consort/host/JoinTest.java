@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -236,7 +237,7 @@ class JoinTest {
         for (int i = 0; i < large.length; i++) {
             large[i] = (byte) (i * 31);
         }
-        CompletableFuture<Outcome> outcome = cluster.history("b").add(large);
+        CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history("b").add(large);
         cluster.start("c");
         cluster.network.await("an outcome", outcome::isDone);
         cluster.awaitTogether("a", "b", "c");
@@ -252,9 +253,9 @@ class JoinTest {
     void votes_of_all_members_come_into_the_log() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.startAll("a", "b", "c");
-        CompletableFuture<Outcome> opened = cluster.history("b").add("vote");
+        CompletableFuture<Outcome<ByteBuffer>> opened = cluster.history("b").add("vote");
         cluster.network.await("the vote", opened::isDone);
-        long ballot = opened.join().orThrow().index();
+        long ballot = ((Outcome.Done<?>) opened.join()).receipt().index();
         cluster.network.run(100);
 
         for (String name : List.of("a", "b", "c")) {

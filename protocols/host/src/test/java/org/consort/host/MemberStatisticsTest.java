@@ -12,6 +12,7 @@ import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
 import org.consort.Outcome;
+import org.consort.Receipt;
 import org.consort.View;
 import org.junit.jupiter.api.Test;
 
@@ -99,7 +100,8 @@ class MemberStatisticsTest {
                 heard.add(message);
             }
         });
-        CompletableFuture<Outcome> outcome = cluster.group("a").submit(ByteBuffer.allocate(1));
+        CompletableFuture<Outcome<Receipt>> outcome =
+                Outcome.of(cluster.group("a").submit(ByteBuffer.allocate(1)));
         cluster.network.await("an outcome", outcome::isDone);
 
         assertEquals(List.of(), heard);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,22 +33,22 @@ class ModelBundleUpdatesTest {
         return cluster.replaced(ConsortNode.comes(cluster.group(name), next));
     }
 
-    private static boolean wasBusy(CompletableFuture<Outcome> outcome) {
+    private static boolean wasBusy(CompletableFuture<Outcome<ByteBuffer>> outcome) {
         return outcome.isDone()
-                && outcome.join() instanceof Outcome.Rejected rejected
+                && outcome.join() instanceof Outcome.NotExecuted<?> rejected
                 && rejected.reason() == Outcome.Reason.BUSY;
     }
 
     @Test
     void nothing_is_lost_or_doubled_under_load_and_what_is_submitted_meanwhile_is_answered_busy() {
         cluster.startAll("a", "b", "c");
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
         List<HistoryModel> versions = new ArrayList<>();
         MemberId self = cluster.group("b").self();
         int busy = 0;
         for (int i = 0; i < 900; i++) {
             String at = String.valueOf((char) ('a' + i % 3));
-            CompletableFuture<Outcome> outcome = cluster.history(at).add(at + i);
+            CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history(at).add(at + i);
             busy += wasBusy(outcome) ? 1 : 0;
             outcomes.add(outcome);
             if (i % 100 == 50) {
@@ -79,9 +80,9 @@ class ModelBundleUpdatesTest {
     void votes_and_views_that_come_meanwhile_are_the_new_versions() {
         cluster.startAll("a", "b", "c");
         assertTrue(take("b"));
-        CompletableFuture<Outcome> vote = cluster.history("a").add("vote");
+        CompletableFuture<Outcome<ByteBuffer>> vote = cluster.history("a").add("vote");
         cluster.network.await("the vote", vote::isDone);
-        long index = ((Outcome.Acknowledged) vote.join()).receipt().index();
+        long index = ((Outcome.Done<ByteBuffer>) vote.join()).receipt().index();
         cluster.kill("c");
         cluster.awaitTogether("a", "b");
 
@@ -141,7 +142,7 @@ class ModelBundleUpdatesTest {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.start("a");
         cluster.awaitTogether("a");
-        CompletableFuture<Outcome> added = cluster.history("a").add("kept");
+        CompletableFuture<Outcome<ByteBuffer>> added = cluster.history("a").add("kept");
         cluster.network.await("an outcome", added::isDone);
         HistoryModel before = cluster.history("a");
 
@@ -151,9 +152,9 @@ class ModelBundleUpdatesTest {
 
         assertNotSame(before, cluster.history("a"));
         assertEquals(List.of("kept"), cluster.history("a").entries);
-        CompletableFuture<Outcome> after = cluster.history("a").add("after");
+        CompletableFuture<Outcome<ByteBuffer>> after = cluster.history("a").add("after");
         cluster.network.await("an outcome", after::isDone);
-        assertInstanceOf(Outcome.Acknowledged.class, after.join());
+        assertInstanceOf(Outcome.Done.class, after.join());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,7 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,7 @@ class ProtocolBundleUpdateTest {
         cluster.startAll("a", "b", "c");
         List<MemberId> selves =
                 List.of(cluster.group("a").self(), cluster.group("b").self());
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
         for (int i = 0; i < 900; i++) {
             String at = String.valueOf((char) ('a' + i % 3));
             outcomes.add(cluster.history(at).add(at + i));
@@ -54,7 +55,7 @@ class ProtocolBundleUpdateTest {
         }
         cluster.network.await("all outcomes", () -> outcomes.stream().allMatch(CompletableFuture::isDone));
 
-        outcomes.forEach(outcome -> assertInstanceOf(Outcome.Acknowledged.class, outcome.join()));
+        outcomes.forEach(outcome -> assertInstanceOf(Outcome.Done.class, outcome.join()));
         List<String> log = cluster.history("a").entries;
         assertEquals(outcomes.size(), log.size());
         assertEquals(outcomes.size(), log.stream().distinct().count());
@@ -71,11 +72,11 @@ class ProtocolBundleUpdateTest {
     void the_only_member_keeps_the_groups_state() {
         cluster.start("a");
         cluster.awaitTogether("a");
-        CompletableFuture<Outcome> before = cluster.history("a").add("before");
+        CompletableFuture<Outcome<ByteBuffer>> before = cluster.history("a").add("before");
         cluster.network.await("an outcome", before::isDone);
 
         assertTrue(cluster.replaced(begin("a")));
-        CompletableFuture<Outcome> meanwhile = cluster.history("a").add("meanwhile");
+        CompletableFuture<Outcome<ByteBuffer>> meanwhile = cluster.history("a").add("meanwhile");
         cluster.network.run(20_000);
         assertFalse(meanwhile.isDone());
         assertTrue(bring("a"));
@@ -124,11 +125,11 @@ class ProtocolBundleUpdateTest {
         assertTrue(cluster.replaced(begin("b")));
         assertTrue(bring("b"));
 
-        CompletableFuture<StackOutcome> changed =
-                cluster.group("b").changeStack(ProtocolStack.of("sequencer").with("window", "3"));
+        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
+                cluster.group("b").changeStack(ProtocolStack.of("sequencer").with("window", "3")));
         cluster.network.await("an outcome", changed::isDone);
 
-        assertInstanceOf(StackOutcome.Changed.class, changed.join());
+        assertInstanceOf(Outcome.Done.class, changed.join());
         cluster.start("c");
         cluster.awaitTogether("a", "b", "c");
     }
@@ -136,8 +137,8 @@ class ProtocolBundleUpdateTest {
     @Test
     void a_protocol_that_vanishes_between_the_vote_for_it_and_its_epoch_is_waited_for() {
         cluster.startAll("a", "b");
-        CompletableFuture<StackOutcome> changed =
-                cluster.group("a").changeStack(ProtocolStack.of("sequencer").with("window", "3"));
+        CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
+                cluster.group("a").changeStack(ProtocolStack.of("sequencer").with("window", "3")));
         LocalMember local = ((HostedGroup) cluster.group("b")).local().orElseThrow();
         cluster.network.await("b's vote", () -> local.epochs.prepared().isPresent());
         assertFalse(changed.isDone());
@@ -145,12 +146,12 @@ class ProtocolBundleUpdateTest {
         ProtocolFactory old = cluster.modules.get("b").protocols.remove(0);
 
         cluster.network.await("an outcome", changed::isDone);
-        assertInstanceOf(StackOutcome.Changed.class, changed.join());
+        assertInstanceOf(Outcome.Done.class, changed.join());
         CompletableFuture<Boolean> gone = ConsortNode.goes(cluster.group("b"), old);
         assertTrue(cluster.replaced(gone));
         assertTrue(bring("b"));
 
-        CompletableFuture<Outcome> after = cluster.history("b").add("after");
+        CompletableFuture<Outcome<ByteBuffer>> after = cluster.history("b").add("after");
         cluster.network.await("an outcome", after::isDone);
         assertEquals(2, cluster.group("a").view().number(), "b left the view");
     }

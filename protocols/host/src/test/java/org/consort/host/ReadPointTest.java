@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.Outcome.Reason;
+import org.consort.Receipt;
 import org.junit.jupiter.api.Test;
 
 /** Linearizable reads at the host, over a protocol that has no read points: the host orders entries instead. */
@@ -17,7 +19,7 @@ class ReadPointTest {
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 
-    private Outcome await(CompletableFuture<Outcome> outcome) {
+    private <T> Outcome<T> await(CompletableFuture<Outcome<T>> outcome) {
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
     }
@@ -26,10 +28,11 @@ class ReadPointTest {
     void a_member_that_may_read_has_all_that_was_acknowledged_to_others() {
         cluster.startAll("a", "b", "c");
         for (int i = 0; i < 20; i++) {
-            Outcome written = await(cluster.history("a").add("x" + i));
-            Outcome read = await(cluster.group("c").readPoint());
-            Outcome.Acknowledged upTo = assertInstanceOf(Outcome.Acknowledged.class, read);
-            assertTrue(upTo.receipt().compareTo(written.orThrow()) >= 0, upTo + " after " + written);
+            Outcome<ByteBuffer> written = await(cluster.history("a").add("x" + i));
+            Outcome<Receipt> read = await(Outcome.of(cluster.group("c").readPoint()));
+            Outcome.Done<?> upTo = assertInstanceOf(Outcome.Done.class, read);
+            assertTrue(
+                    upTo.receipt().compareTo(((Outcome.Done<?>) written).receipt()) >= 0, upTo + " after " + written);
             assertTrue(cluster.history("c").entries.contains("x" + i));
         }
     }
@@ -37,21 +40,21 @@ class ReadPointTest {
     @Test
     void reads_that_wait_together_share_one_question() {
         cluster.startAll("a", "b", "c");
-        List<CompletableFuture<Outcome>> reads = new ArrayList<>();
+        List<CompletableFuture<Outcome<Receipt>>> reads = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            reads.add(cluster.group("b").readPoint());
+            reads.add(Outcome.of(cluster.group("b").readPoint()));
         }
         cluster.network.await("outcomes", () -> reads.stream().allMatch(CompletableFuture::isDone));
-        assertTrue(reads.stream().allMatch(read -> read.join() instanceof Outcome.Acknowledged));
+        assertTrue(reads.stream().allMatch(read -> read.join() instanceof Outcome.Done));
         assertEquals("1", cluster.group("b").statistics().get("reads.asked"));
     }
 
     @Test
     void too_many_reads_at_a_time_are_told_to_come_later() {
         cluster.startAll("a", "b", "c");
-        List<CompletableFuture<Outcome>> reads = new ArrayList<>();
+        List<CompletableFuture<Outcome<Receipt>>> reads = new ArrayList<>();
         for (int i = 0; i < (1 << 16) + 10; i++) {
-            reads.add(cluster.group("b").readPoint());
+            reads.add(Outcome.of(cluster.group("b").readPoint()));
         }
         cluster.network.await("the last outcome", reads.get(reads.size() - 1)::isDone);
         assertEquals(
@@ -64,13 +67,13 @@ class ReadPointTest {
     @Test
     void a_member_that_is_not_in_the_group_yet_or_any_more_is_told_so() {
         Group early = cluster.start("b");
-        assertTrue(isRejected(await(early.readPoint()), Reason.NOT_A_MEMBER));
+        assertTrue(isRejected(await(Outcome.of(early.readPoint())), Reason.NOT_A_MEMBER));
         cluster.start("a");
         cluster.start("c");
         cluster.awaitTogether("a", "b", "c");
         CompletableFuture<Void> left = cluster.group("b").leave();
         cluster.network.await("b to leave", left::isDone);
-        assertTrue(isRejected(await(cluster.group("b").readPoint()), Reason.NOT_A_MEMBER));
+        assertTrue(isRejected(await(Outcome.of(cluster.group("b").readPoint())), Reason.NOT_A_MEMBER));
     }
 
     @Test
@@ -79,7 +82,7 @@ class ReadPointTest {
         cluster.startAll("a", "b", "c");
         cluster.network.cutBoth("at-a", "at-b");
         cluster.network.cutBoth("at-b", "at-c");
-        Outcome read = await(cluster.group("b").readPoint());
+        Outcome<Receipt> read = await(Outcome.of(cluster.group("b").readPoint()));
         assertTrue(isRejected(read, Reason.BLOCKED), read.toString());
     }
 
@@ -90,14 +93,14 @@ class ReadPointTest {
         List<String> seen = new ArrayList<>();
         HistoryModel model = cluster.history("c");
         model.context.readPoint(outcome -> {
-            assertInstanceOf(Outcome.Acknowledged.class, outcome);
+            assertInstanceOf(Outcome.Done.class, outcome);
             seen.addAll(model.entries);
         });
         cluster.network.await("the read", () -> !seen.isEmpty());
         assertEquals(List.of("x"), seen);
     }
 
-    private static boolean isRejected(Outcome outcome, Reason reason) {
-        return outcome instanceof Outcome.Rejected rejected && rejected.reason() == reason;
+    private static boolean isRejected(Outcome<Receipt> outcome, Reason reason) {
+        return outcome instanceof Outcome.NotExecuted<?> rejected && rejected.reason() == reason;
     }
 }

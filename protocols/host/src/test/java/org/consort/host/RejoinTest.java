@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,7 @@ class RejoinTest {
 
         former.context.execute(() -> ran.add("a task"));
         former.context.callAfter(0, 7);
-        CompletableFuture<Outcome> late = former.add("late");
+        CompletableFuture<Outcome<ByteBuffer>> late = former.add("late");
         cluster.network.run(1_000);
 
         assertEquals(List.of(), ran);
@@ -61,7 +62,7 @@ class RejoinTest {
     void submissions_under_load_all_have_outcomes_that_are_true_after_a_rejoin() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.startAll("a", "b", "c");
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
         cluster.transport("c").pause();
         for (int i = 0; i < 400; i++) {
             outcomes.add(cluster.history("c").add("c" + i));
@@ -77,10 +78,10 @@ class RejoinTest {
         assertTrue(outcomes.stream().allMatch(CompletableFuture::isDone), "an outcome is missing");
         List<String> log = cluster.history("a").entries;
         for (int i = 0; i < outcomes.size(); i++) {
-            Outcome outcome = outcomes.get(i).join();
+            Outcome<ByteBuffer> outcome = outcomes.get(i).join();
             boolean isThere = log.contains("c" + i);
-            assertTrue(!(outcome instanceof Outcome.Acknowledged) || isThere, "c" + i + " is lost");
-            assertTrue(!(outcome instanceof Outcome.Rejected) || !isThere, "c" + i + " is there");
+            assertTrue(!(outcome instanceof Outcome.Done) || isThere, "c" + i + " is lost");
+            assertTrue(!(outcome instanceof Outcome.NotExecuted) || !isThere, "c" + i + " is there");
         }
         assertEquals(log, cluster.history("c").entries);
     }
@@ -107,8 +108,8 @@ class RejoinTest {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    private static void assertRejected(Outcome outcome) {
-        Outcome.Rejected rejected = assertInstanceOf(Outcome.Rejected.class, outcome);
+    private static void assertRejected(Outcome<ByteBuffer> outcome) {
+        Outcome.NotExecuted<?> rejected = assertInstanceOf(Outcome.NotExecuted.class, outcome);
         assertEquals(Outcome.Reason.NOT_A_MEMBER, rejected.reason());
     }
 }

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Force;
 import org.consort.Group;
-import org.consort.StackOutcome;
+import org.consort.Outcome;
+import org.consort.StackChangeResult;
 import org.consort.host.wire.CrashReport;
 import org.junit.jupiter.api.Test;
 
@@ -33,9 +34,9 @@ class RetainedStateTest {
         cluster.network.await("b looks for others", () -> b.stateDetail().contains("--force"));
         assertTrue(((HostedGroup) b).hasLastCopy());
 
-        CompletableFuture<StackOutcome> outcome = b.changeStack(b.stack(), Force.IF_WEDGED);
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.changeStack(b.stack(), Force.IF_WEDGED));
         cluster.network.await("an outcome", outcome::isDone);
-        assertTrue(outcome.join() instanceof StackOutcome.Forced, () -> String.valueOf(outcome.join()));
+        assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
         cluster.awaitTogether("b");
         assertEquals(List.of("before"), cluster.history("b").entries);
     }
@@ -55,9 +56,10 @@ class RetainedStateTest {
             cluster.network.await("c joins again", () -> c.state() == Group.State.JOINING);
             cluster.network.run(delay);
 
-            CompletableFuture<StackOutcome> outcome = c.changeStack(c.stack(), Force.IF_WEDGED);
+            CompletableFuture<Outcome<StackChangeResult>> outcome =
+                    Outcome.of(c.changeStack(c.stack(), Force.IF_WEDGED));
             cluster.network.await("an outcome", outcome::isDone);
-            assertFalse(outcome.join() instanceof StackOutcome.Forced, () -> String.valueOf(outcome.join()));
+            assertFalse(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
             cluster.awaitTogether("a", "b", "c");
         }
     }
@@ -175,9 +177,9 @@ class RetainedStateTest {
 
     private static void force(TestCluster cluster, String name, Force how) {
         Group group = cluster.group(name);
-        CompletableFuture<StackOutcome> outcome = group.changeStack(group.stack(), how);
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(group.changeStack(group.stack(), how));
         cluster.network.await("an outcome", outcome::isDone);
-        assertTrue(outcome.join() instanceof StackOutcome.Forced, () -> String.valueOf(outcome.join()));
+        assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
     }
 
     private static void cutOff(TestCluster cluster, String name) {

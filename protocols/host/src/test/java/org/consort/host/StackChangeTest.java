@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +15,7 @@ import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Protocol;
@@ -48,8 +49,9 @@ class StackChangeTest {
         }
     }
 
-    private StackOutcome change(String at, ProtocolStack stack) {
-        CompletableFuture<StackOutcome> outcome = cluster.group(at).changeStack(stack);
+    private Outcome<StackChangeResult> change(String at, ProtocolStack stack) {
+        CompletableFuture<Outcome<StackChangeResult>> outcome =
+                Outcome.of(cluster.group(at).changeStack(stack));
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
     }
@@ -62,14 +64,14 @@ class StackChangeTest {
     @Test
     void nothing_is_lost_or_doubled_under_load() {
         cluster.startAll("a", "b", "c");
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
-        List<CompletableFuture<StackOutcome>> changes = new ArrayList<>();
+        List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
+        List<CompletableFuture<Outcome<StackChangeResult>>> changes = new ArrayList<>();
         for (int i = 0; i < 900; i++) {
             String at = String.valueOf((char) ('a' + i % 3));
             outcomes.add(cluster.history(at).add(at + i));
             if (i % 200 == 100) {
-                changes.add(cluster.group(at)
-                        .changeStack(ProtocolStack.of("sequencer").with("window", String.valueOf(2 + i))));
+                changes.add(Outcome.of(cluster.group(at)
+                        .changeStack(ProtocolStack.of("sequencer").with("window", String.valueOf(2 + i)))));
             }
             cluster.network.run(1);
         }
@@ -78,8 +80,8 @@ class StackChangeTest {
                 () -> outcomes.stream().allMatch(CompletableFuture::isDone)
                         && changes.stream().allMatch(CompletableFuture::isDone));
 
-        changes.forEach(change -> assertInstanceOf(StackOutcome.Changed.class, change.join()));
-        outcomes.forEach(outcome -> assertInstanceOf(Outcome.Acknowledged.class, outcome.join()));
+        changes.forEach(change -> assertInstanceOf(Outcome.Done.class, change.join()));
+        outcomes.forEach(outcome -> assertInstanceOf(Outcome.Done.class, outcome.join()));
         awaitEpoch(5);
         List<String> log = cluster.history("a").entries;
         assertEquals(900, log.size());
@@ -96,13 +98,14 @@ class StackChangeTest {
         cluster.startAll("a", "b", "c");
         cluster.network.run(afterHeartbeats);
         cluster.network.cut("at-c", "at-a");
-        CompletableFuture<StackOutcome> changed = cluster.group("b").changeStack(NARROW);
+        CompletableFuture<Outcome<StackChangeResult>> changed =
+                Outcome.of(cluster.group("b").changeStack(NARROW));
         cluster.network.run(10);
         long from = cluster.network.nowNanos();
-        CompletableFuture<Outcome> outcome = cluster.history("b").add("behind the consent");
+        CompletableFuture<Outcome<ByteBuffer>> outcome = cluster.history("b").add("behind the consent");
         cluster.network.await("an outcome", outcome::isDone);
 
-        assertInstanceOf(Outcome.Acknowledged.class, outcome.join());
+        assertInstanceOf(Outcome.Done.class, outcome.join());
         long millis = (cluster.network.nowNanos() - from) / 1_000_000;
         assertTrue(millis >= 5 && millis <= 20, "waited " + millis + " ms");
         assertFalse(changed.isDone());
@@ -118,10 +121,7 @@ class StackChangeTest {
                 heard.add(stack + " from " + epoch);
             }
         });
-        assertEquals(
-                2,
-                assertInstanceOf(StackOutcome.Changed.class, change("a", NARROW))
-                        .epoch());
+        assertEquals(2, change("a", NARROW).orThrow().epoch());
         awaitEpoch(2);
         cluster.network.run(10);
         assertEquals(List.of("sequencer{window=2} over test from 2"), heard);
@@ -146,9 +146,10 @@ class StackChangeTest {
         cluster.protocols = List.of(new Sequencer.Factory(), new Other("other"));
         cluster.start("b");
         cluster.awaitTogether("a", "b");
-        StackOutcome.Refused refused =
-                assertInstanceOf(StackOutcome.Refused.class, change("b", ProtocolStack.of("other")));
-        assertTrue(refused.why().startsWith("a can't: it has no protocol 'other', only [sequencer]"), refused.why());
+        Outcome.NotExecuted<?> refused =
+                assertInstanceOf(Outcome.NotExecuted.class, change("b", ProtocolStack.of("other")));
+        assertTrue(
+                refused.detail().startsWith("a can't: it has no protocol 'other', only [sequencer]"), refused.detail());
         assertEquals(1, cluster.group("a").epoch());
         assertEquals(
                 ProtocolStack.of("sequencer").over("test").secured("none"),
@@ -171,14 +172,14 @@ class StackChangeTest {
         cluster.protocols = List.of(new Sequencer.Factory(), new Other("other"));
         cluster.startAll("a", "b");
         cluster.transport("b").pause();
-        CompletableFuture<StackOutcome> outcome =
-                cluster.group("a").changeStack(ProtocolStack.of("other").with("most", "2"));
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(
+                cluster.group("a").changeStack(ProtocolStack.of("other").with("most", "2")));
         cluster.start("c");
         cluster.network.run(50);
         cluster.transport("b").resume();
         cluster.network.await("an outcome", outcome::isDone);
-        if (outcome.join() instanceof StackOutcome.Refused refused) {
-            assertTrue(refused.why().contains("too many members"), refused.why());
+        if (outcome.join() instanceof Outcome.NotExecuted<?> refused) {
+            assertTrue(refused.detail().contains("too many members"), refused.detail());
             cluster.awaitTogether("a", "b", "c");
             assertEquals(1, cluster.group("c").epoch());
         } else {
@@ -190,14 +191,13 @@ class StackChangeTest {
     @Test
     void a_joiner_adopts_the_groups_stack_and_epoch() {
         cluster.startAll("a", "b");
-        assertInstanceOf(StackOutcome.Changed.class, change("a", NARROW));
+        assertInstanceOf(Outcome.Done.class, change("a", NARROW));
         Group c = cluster.start("c");
         cluster.awaitTogether("a", "b", "c");
         assertEquals(2, c.epoch());
         assertEquals(NARROW, c.stack());
         assertInstanceOf(
-                StackOutcome.Changed.class,
-                change("c", ProtocolStack.of("sequencer").with("window", "9")));
+                Outcome.Done.class, change("c", ProtocolStack.of("sequencer").with("window", "9")));
         awaitEpoch(3);
     }
 
@@ -207,8 +207,7 @@ class StackChangeTest {
     void a_protocol_that_orders_nothing_any_more_is_reported_and_can_be_forced_out(String forcedAt) {
         cluster.startAll("a", "b", "c");
         assertInstanceOf(
-                StackOutcome.Changed.class,
-                change("a", ProtocolStack.of("sequencer").with("stops.after", "40")));
+                Outcome.Done.class, change("a", ProtocolStack.of("sequencer").with("stops.after", "40")));
         Group c = cluster.group("c");
         cluster.network.run(1_000);
         cluster.submit("c", "one");
@@ -216,7 +215,7 @@ class StackChangeTest {
             cluster.history("c").add("more");
             cluster.network.run(100);
         }
-        CompletableFuture<StackOutcome> hangs = c.changeStack(NARROW);
+        CompletableFuture<Outcome<StackChangeResult>> hangs = Outcome.of(c.changeStack(NARROW));
         cluster.network.await("a report", () -> c.state() == Group.State.BLOCKED);
 
         assertTrue(
@@ -224,13 +223,14 @@ class StackChangeTest {
                         && c.stateDetail().contains("--force"),
                 c.stateDetail());
         cluster.network.await("an outcome", hangs::isDone);
-        assertInstanceOf(StackOutcome.Unknown.class, hangs.join());
-        assertInstanceOf(StackOutcome.Refused.class, change("c", NARROW));
+        assertInstanceOf(Outcome.Unknown.class, hangs.join());
+        assertInstanceOf(Outcome.NotExecuted.class, change("c", NARROW));
         assertEquals(Group.State.ACTIVE, cluster.group("b").state());
 
-        CompletableFuture<StackOutcome> forced = cluster.group(forcedAt).changeStack(NARROW, Force.IF_WEDGED);
+        CompletableFuture<Outcome<StackChangeResult>> forced =
+                Outcome.of(cluster.group(forcedAt).changeStack(NARROW, Force.IF_WEDGED));
         cluster.network.await("an outcome", forced::isDone);
-        assertInstanceOf(StackOutcome.Forced.class, forced.join(), () -> String.valueOf(forced.join()));
+        assertInstanceOf(Outcome.Done.class, forced.join(), () -> String.valueOf(forced.join()));
         cluster.awaitTogether("a", "b", "c");
         assertTrue(cluster.history("b").entries.contains("one"));
         cluster.submit("c", "two");
@@ -239,15 +239,15 @@ class StackChangeTest {
     @Test
     void who_is_in_no_view_is_told_so() {
         Group b = cluster.start("b");
-        CompletableFuture<StackOutcome> outcome = b.changeStack(NARROW);
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.changeStack(NARROW));
         cluster.network.await("an outcome", outcome::isDone);
-        assertInstanceOf(StackOutcome.Refused.class, outcome.join());
+        assertInstanceOf(Outcome.NotExecuted.class, outcome.join());
     }
 
     @Test
     void machines_of_past_epochs_are_closed_once_all_have_left_them() {
         cluster.startAll("a", "b", "c");
-        assertInstanceOf(StackOutcome.Changed.class, change("a", NARROW));
+        assertInstanceOf(Outcome.Done.class, change("a", NARROW));
         awaitEpoch(2);
         cluster.network.await(
                 "closed machines",

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.junit.jupiter.api.Test;
 
 class StackRequestsTest {
@@ -14,10 +15,10 @@ class StackRequestsTest {
     @Test
     void a_group_that_was_left_refuses_at_once_since_it_has_no_callbacks_any_more() {
         StackRequests requests = new StackRequests(() -> "left by its own wish", task -> {}, CompletableFuture::new);
-        StackOutcome outcome = requests.ask(ProtocolStack.of("ring"), () -> null, (local, open) -> {})
-                .getNow(new StackOutcome.Unknown("nothing"));
-        assertTrue(outcome instanceof StackOutcome.Refused, outcome.toString());
-        assertTrue(((StackOutcome.Refused) outcome).why().contains("left by its own wish"), outcome.toString());
+        Outcome<StackChangeResult> outcome = requests.ask(ProtocolStack.of("ring"), () -> null, (local, open) -> {})
+                .getNow(new Outcome.Unknown<>("nothing"));
+        assertTrue(outcome instanceof Outcome.NotExecuted, outcome.toString());
+        assertTrue(((Outcome.NotExecuted<?>) outcome).detail().contains("left by its own wish"), outcome.toString());
     }
 
     /** On the member's thread, these would end the member. */
@@ -27,12 +28,12 @@ class StackRequestsTest {
         for (ProtocolStack wanted : List.of(
                 ProtocolStack.of("ring").secured("encrpyted"),
                 ProtocolStack.of("ring").with("name", "x".repeat(1 << 20)))) {
-            StackOutcome outcome =
-                    requests.ask(wanted, () -> null, (local, open) -> {}).getNow(new StackOutcome.Unknown("nothing"));
+            Outcome<StackChangeResult> outcome =
+                    requests.ask(wanted, () -> null, (local, open) -> {}).getNow(new Outcome.Unknown<>("nothing"));
             assertTrue(
-                    outcome instanceof StackOutcome.Refused refused
-                            && (refused.why().contains("nearest known: 'encrypted'")
-                                    || refused.why().contains("more than 16384 characters")),
+                    outcome instanceof Outcome.NotExecuted<?> refused
+                            && (refused.detail().contains("nearest known: 'encrypted'")
+                                    || refused.detail().contains("more than 16384 characters")),
                     () -> outcome.toString().substring(0, 80));
         }
     }
@@ -48,11 +49,11 @@ class StackRequestsTest {
                         ProtocolStack.of("ring").over("tcp+encrypted:k1"),
                         "not the name of a transport")
                 .forEach((wanted, why) -> {
-                    StackOutcome outcome = requests.ask(wanted, () -> null, (local, open) -> {})
+                    Outcome<StackChangeResult> outcome = requests.ask(wanted, () -> null, (local, open) -> {})
                             .join();
                     assertTrue(
-                            outcome instanceof StackOutcome.Refused refused
-                                    && refused.why().contains(why),
+                            outcome instanceof Outcome.NotExecuted<?> refused
+                                    && refused.detail().contains(why),
                             outcome::toString);
                 });
     }

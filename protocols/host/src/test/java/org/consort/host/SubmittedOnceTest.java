@@ -34,9 +34,10 @@ class SubmittedOnceTest {
     }
 
     private Receipt submit(String at, String text, String id) {
-        CompletableFuture<Outcome> outcome = cluster.group(at).submit(bytes(text), id);
+        CompletableFuture<Outcome<Receipt>> outcome =
+                Outcome.of(cluster.group(at).submit(bytes(text), id));
         cluster.network.await("an outcome", outcome::isDone);
-        return assertInstanceOf(Outcome.Acknowledged.class, outcome.join()).receipt();
+        return assertInstanceOf(Outcome.Done.class, outcome.join()).receipt();
     }
 
     private static ByteBuffer bytes(String text) {
@@ -102,7 +103,8 @@ class SubmittedOnceTest {
         cluster.startAll("a", "b", "c");
         List<Message> heard = heardBy("c");
         for (int i = 0; i < 2; i++) {
-            CompletableFuture<Outcome> outcome = cluster.group("a").submit(bytes("again"), Delivery.ATOMIC);
+            CompletableFuture<Outcome<Receipt>> outcome =
+                    Outcome.of(cluster.group("a").submit(bytes("again"), Delivery.ATOMIC));
             cluster.network.await("an outcome", outcome::isDone);
         }
         submit("a", "end", "end");
@@ -113,7 +115,11 @@ class SubmittedOnceTest {
     @Test
     void an_id_that_is_none_is_refused() {
         cluster.startAll("a");
-        assertThrows(IllegalArgumentException.class, () -> cluster.group("a").submit(bytes("x"), "no id"));
-        assertThrows(IllegalArgumentException.class, () -> cluster.group("a").submit(bytes("x"), ""));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> Outcome.of(cluster.group("a").submit(bytes("x"), "no id")));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> Outcome.of(cluster.group("a").submit(bytes("x"), "")));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
@@ -46,9 +47,10 @@ class TransportBundleUpdateTest {
             assertTrue(bring(who));
             cluster.network.run(500);
             for (String name : List.of("a", "b", "c")) {
-                CompletableFuture<Outcome> outcome = cluster.history(name).add(name + i);
+                CompletableFuture<Outcome<ByteBuffer>> outcome =
+                        cluster.history(name).add(name + i);
                 cluster.network.await("an outcome", outcome::isDone);
-                assertInstanceOf(Outcome.Acknowledged.class, outcome.join());
+                assertInstanceOf(Outcome.Done.class, outcome.join());
             }
         }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +32,9 @@ class TransportMigrationTest {
         cluster.transports = List.of("test", "other");
     }
 
-    private StackOutcome change(String at, ProtocolStack stack) {
-        CompletableFuture<StackOutcome> outcome = cluster.group(at).changeStack(stack);
+    private Outcome<StackChangeResult> change(String at, ProtocolStack stack) {
+        CompletableFuture<Outcome<StackChangeResult>> outcome =
+                Outcome.of(cluster.group(at).changeStack(stack));
         cluster.network.await("an outcome", outcome::isDone);
         return outcome.join();
     }
@@ -57,7 +59,7 @@ class TransportMigrationTest {
     @Test
     void the_group_moves_and_its_members_are_met_elsewhere() {
         cluster.startAll("a", "b", "c");
-        assertInstanceOf(StackOutcome.Changed.class, change("b", OTHER));
+        assertInstanceOf(Outcome.Done.class, change("b", OTHER));
         awaitOver("other", "a", "b", "c");
         for (String name : List.of("a", "b", "c")) {
             assertEquals(OTHER, cluster.group(name).stack());
@@ -66,21 +68,21 @@ class TransportMigrationTest {
                     cluster.group(name).view().member("c").orElseThrow().addresses());
         }
         awaitLinksOver("test", 0);
-        CompletableFuture<Outcome> after = cluster.history("c").add("after");
+        CompletableFuture<Outcome<ByteBuffer>> after = cluster.history("c").add("after");
         cluster.network.await("an outcome", after::isDone);
-        assertInstanceOf(Outcome.Acknowledged.class, after.join());
+        assertInstanceOf(Outcome.Done.class, after.join());
     }
 
     @Test
     void nothing_is_lost_or_doubled_under_load_when_it_moves_there_and_back() {
         cluster.startAll("a", "b", "c");
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
-        List<CompletableFuture<StackOutcome>> changes = new ArrayList<>();
+        List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
+        List<CompletableFuture<Outcome<StackChangeResult>>> changes = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {
             String at = String.valueOf((char) ('a' + i % 3));
             outcomes.add(cluster.history(at).add(at + i));
             if (i % 500 == 100) {
-                changes.add(cluster.group(at).changeStack(changes.size() % 2 == 0 ? OTHER : FIRST));
+                changes.add(Outcome.of(cluster.group(at).changeStack(changes.size() % 2 == 0 ? OTHER : FIRST)));
             }
             cluster.network.run(1);
         }
@@ -88,8 +90,8 @@ class TransportMigrationTest {
                 "all outcomes",
                 () -> outcomes.stream().allMatch(CompletableFuture::isDone)
                         && changes.stream().allMatch(CompletableFuture::isDone));
-        changes.forEach(change -> assertInstanceOf(StackOutcome.Changed.class, change.join()));
-        outcomes.forEach(outcome -> assertInstanceOf(Outcome.Acknowledged.class, outcome.join()));
+        changes.forEach(change -> assertInstanceOf(Outcome.Done.class, change.join()));
+        outcomes.forEach(outcome -> assertInstanceOf(Outcome.Done.class, outcome.join()));
         List<String> log = cluster.history("a").entries;
         assertEquals(3000, log.size());
         assertEquals(3000, log.stream().distinct().count());
@@ -106,23 +108,23 @@ class TransportMigrationTest {
         cluster.transports = List.of("test");
         cluster.start("c");
         cluster.awaitTogether("a", "b", "c");
-        StackOutcome.Refused refused = assertInstanceOf(StackOutcome.Refused.class, change("a", OTHER));
-        assertTrue(refused.why().contains("c can't: it has no transport 'other'"), refused.why());
+        Outcome.NotExecuted<?> refused = assertInstanceOf(Outcome.NotExecuted.class, change("a", OTHER));
+        assertTrue(refused.detail().contains("c can't: it has no transport 'other'"), refused.detail());
         cluster.network.run(1000);
         assertEquals(FIRST, cluster.group("a").stack());
         assertEquals(1, cluster.group("a").epoch());
-        assertInstanceOf(StackOutcome.Changed.class, change("a", FIRST.with("window", "3")));
+        assertInstanceOf(Outcome.Done.class, change("a", FIRST.with("window", "3")));
     }
 
     @Test
     void a_member_that_cannot_link_refuses_and_says_which_link_is_missing() {
         cluster.startAll("a", "b", "c");
         cluster.network.cutBoth("other-b", "other-c");
-        StackOutcome.Refused refused = assertInstanceOf(StackOutcome.Refused.class, change("a", OTHER));
-        assertTrue(refused.why().contains("no link over transport 'other' to"), refused.why());
+        Outcome.NotExecuted<?> refused = assertInstanceOf(Outcome.NotExecuted.class, change("a", OTHER));
+        assertTrue(refused.detail().contains("no link over transport 'other' to"), refused.detail());
         assertEquals(FIRST, cluster.group("a").stack());
         cluster.network.heal();
-        assertInstanceOf(StackOutcome.Changed.class, change("a", OTHER));
+        assertInstanceOf(Outcome.Done.class, change("a", OTHER));
     }
 
     private void hold(String... names) {
@@ -154,26 +156,28 @@ class TransportMigrationTest {
         cluster.startAll("a", "b", "c");
         runSlowly("c", 4);
         cluster.network.cutBoth("other-b", "other-c");
-        CompletableFuture<StackOutcome> change = cluster.group("a").changeStack(OTHER);
+        CompletableFuture<Outcome<StackChangeResult>> change =
+                Outcome.of(cluster.group("a").changeStack(OTHER));
         runSlowly("c", 4);
         assertFalse(change.isDone(), "others wait as long as they would before they suspect it");
         cluster.network.heal();
         cluster.network.await("an outcome", change::isDone);
-        assertInstanceOf(StackOutcome.Changed.class, change.join());
+        assertInstanceOf(Outcome.Done.class, change.join());
     }
 
     @Test
     void time_in_which_all_were_held_up_is_no_time_in_which_links_were_missing() {
         cluster.startAll("a", "b", "c");
         cluster.network.cutBoth("other-b", "other-c");
-        CompletableFuture<StackOutcome> change = cluster.group("a").changeStack(OTHER);
+        CompletableFuture<Outcome<StackChangeResult>> change =
+                Outcome.of(cluster.group("a").changeStack(OTHER));
         cluster.network.run(2000);
         hold("a", "b", "c");
         cluster.network.run(10_000);
         cluster.network.heal();
         letGoOn("a", "b", "c");
         cluster.network.await("an outcome", change::isDone);
-        assertInstanceOf(StackOutcome.Changed.class, change.join());
+        assertInstanceOf(Outcome.Done.class, change.join());
     }
 
     @Test
@@ -203,14 +207,15 @@ class TransportMigrationTest {
     @Test
     void a_member_that_dies_in_the_middle_of_the_move_is_removed() {
         cluster.startAll("a", "b", "c");
-        CompletableFuture<StackOutcome> change = cluster.group("a").changeStack(OTHER);
+        CompletableFuture<Outcome<StackChangeResult>> change =
+                Outcome.of(cluster.group("a").changeStack(OTHER));
         cluster.network.await(
                 "links over the other transport",
                 () -> cluster.network.transports.containsKey("other-c")
                         && cluster.transport("other", "c").isLinked());
         cluster.kill("c");
         cluster.network.await("an outcome", change::isDone);
-        assertInstanceOf(StackOutcome.Changed.class, change.join());
+        assertInstanceOf(Outcome.Done.class, change.join());
         cluster.awaitTogether("a", "b");
         awaitOver("other", "a", "b");
     }
@@ -252,7 +257,8 @@ class TransportMigrationTest {
     @Test
     void a_joiner_that_comes_in_the_middle_of_the_move_gets_in() {
         cluster.startAll("a", "b");
-        CompletableFuture<StackOutcome> change = cluster.group("a").changeStack(OTHER);
+        CompletableFuture<Outcome<StackChangeResult>> change =
+                Outcome.of(cluster.group("a").changeStack(OTHER));
         cluster.start("c");
         cluster.network.await("an outcome", change::isDone);
         cluster.awaitTogether("a", "b", "c");

@@ -17,7 +17,6 @@ import org.consort.Registration;
 import org.consort.control.Change;
 import org.consort.control.ChangeHandler;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
 import org.consort.control.DecisionFunction;
@@ -26,10 +25,12 @@ import org.consort.control.History;
 import org.consort.control.HistoryHead;
 import org.consort.control.Result;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.ValueFuture;
+import org.consort.spi.model.Model;
 
 /**
  * The {@link Control} that users call, on any thread and across all incarnations of the member. It turns calls into log
- * entries, and outcomes into conclusions.
+ * entries, and responses into decisions.
  */
 final class ControlApi implements Control {
 
@@ -61,7 +62,11 @@ final class ControlApi implements Control {
     }
 
     @Override
-    public CompletableFuture<Conclusion> submit(Change change) {
+    public CompletableFuture<Decision> submit(Change change) {
+        return ValueFuture.of(decide(change));
+    }
+
+    private CompletableFuture<Outcome<Decision>> decide(Change change) {
         String type = change.type();
         Optional<Handler> handler = registry.handler(type);
         if (handler.isEmpty()) {
@@ -90,25 +95,26 @@ final class ControlApi implements Control {
         try {
             resources = checked(voted.resources(change.argument().asReadOnlyBuffer()));
         } catch (Exception e) {
-            return rejected(Outcome.Reason.REFUSED, "the handler failed to name the change's resources: " + e);
+            return CompletableFuture.completedFuture(new Outcome.NotExecuted<>(
+                    Outcome.Reason.REFUSED, "the handler failed to name the change's resources: " + e, Optional.of(e)));
         }
         return propose(at.get(), change, voted.deterministic(), new ChangeScope(type, resources));
     }
 
     @Override
-    public CompletableFuture<Conclusion> compareHeads() {
+    public CompletableFuture<Decision> compareHeads() {
         Optional<ControlStateMachine> at = registry.serving();
         if (at.isEmpty()) {
-            return notYet();
+            return ValueFuture.of(notYet());
         }
         // A unique resource: it conflicts with nothing, so the change does not wait, and compares the heads at its own
         // log position.
         String own = ControlStateMachine.HEADS + "/" + at.get().self() + "/" + registry.nextToken();
-        return propose(
+        return ValueFuture.of(propose(
                 at.get(),
                 Change.of(ControlStateMachine.HEADS, ""),
                 true,
-                new ChangeScope(ControlStateMachine.HEADS, Set.of(own)));
+                new ChangeScope(ControlStateMachine.HEADS, Set.of(own))));
     }
 
     @Override
@@ -134,7 +140,7 @@ final class ControlApi implements Control {
         return all;
     }
 
-    private CompletableFuture<Conclusion> propose(
+    private CompletableFuture<Outcome<Decision>> propose(
             ControlStateMachine at, Change change, boolean deterministic, ChangeScope scope) {
         long token = registry.nextToken();
         ChangeProposal proposal = new ChangeProposal(
@@ -148,7 +154,7 @@ final class ControlApi implements Control {
                 change.argument());
         ByteWriter out = new ByteWriter(change.argument().remaining() + 256).putByte(ControlStateMachine.CHANGE);
         proposal.write(out);
-        CompletableFuture<Conclusion> conclusion = at.context().future();
+        CompletableFuture<Outcome<Decision>> conclusion = at.context().future();
         registry.register(token, conclusion);
         var unused = at.context()
                 .submit(out.buffer(), Delivery.ATOMIC)
@@ -158,44 +164,42 @@ final class ControlApi implements Control {
     }
 
     /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
-    private CompletableFuture<Conclusion> notYet() {
-        return rejected(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail());
+    private CompletableFuture<Outcome<Decision>> notYet() {
+        return CompletableFuture.completedFuture(Model.notJoined(group));
     }
 
-    /** The immediate conclusion for the caller of a voted change; empty if the change is open. */
-    private static Optional<Conclusion> refusal(Outcome outcome) {
-        if (outcome instanceof Outcome.Rejected r) {
-            return Optional.of(new Conclusion.Rejected(r.reason(), r.detail()));
+    /** The immediate failure for the caller of a voted change; empty if the change is open. */
+    private static Optional<Outcome<Decision>> refusal(Outcome<ByteBuffer> outcome) {
+        if (!outcome.isDone()) {
+            return Optional.of(outcome.asFailure());
         }
-        if (outcome instanceof Outcome.Unknown u) {
-            return Optional.of(new Conclusion.Unknown(u.detail()));
-        }
-        ByteBuffer result = ((Outcome.Acknowledged) outcome).result();
+        ByteBuffer result = outcome.orThrow();
         return switch (result.hasRemaining() ? result.get(result.position()) : ControlStateMachine.DONE) {
             case ControlStateMachine.BUSY ->
-                Optional.of(new Conclusion.Rejected(
+                Optional.of(new Outcome.NotExecuted<>(
                         Outcome.Reason.BUSY,
                         "the group has " + Limits.PENDING
                                 + " undecided changes, or too many bytes of them: try later"));
             case ControlStateMachine.BAD ->
-                Optional.of(new Conclusion.Rejected(Outcome.Reason.REFUSED, "the group could not decode the entry"));
+                Optional.of(new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, "the group could not decode the entry"));
             default -> Optional.empty();
         };
     }
 
-    /** The conclusion for the caller of an inline change. */
-    private static Conclusion conclusion(Outcome outcome, MemberId self) {
-        Optional<Conclusion> refusal = refusal(outcome);
+    /** The outcome for the caller of an inline change. */
+    private static Outcome<Decision> conclusion(Outcome<ByteBuffer> outcome, MemberId self) {
+        Optional<Outcome<Decision>> refusal = refusal(outcome);
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Outcome.Acknowledged done = (Outcome.Acknowledged) outcome;
-        ByteBuffer bytes = done.result().duplicate();
+        Outcome.Done<ByteBuffer> done = (Outcome.Done<ByteBuffer>) outcome;
+        ByteBuffer bytes = done.value().duplicate();
         boolean succeeded = bytes.hasRemaining() && bytes.get() == ControlStateMachine.DONE;
         Result result = succeeded
                 ? new Result(self, Result.Kind.SUCCEEDED, bytes.slice(), "")
                 : new Result(self, Result.Kind.FAILED, Handler.EMPTY, InlineChangeCodec.reason(bytes));
-        return new Conclusion.Decided(
+        return new Outcome.Done<>(
+                done.receipt(),
                 new Decision(done.receipt(), done.receipt().index(), Decision.Outcome.COMMITTED, List.of(result)));
     }
 
@@ -209,7 +213,7 @@ final class ControlApi implements Control {
         return Set.copyOf(resources);
     }
 
-    private static CompletableFuture<Conclusion> rejected(Outcome.Reason reason, String detail) {
-        return CompletableFuture.completedFuture(new Conclusion.Rejected(reason, detail));
+    private static CompletableFuture<Outcome<Decision>> rejected(Outcome.Reason reason, String detail) {
+        return CompletableFuture.completedFuture(new Outcome.NotExecuted<>(reason, detail));
     }
 }

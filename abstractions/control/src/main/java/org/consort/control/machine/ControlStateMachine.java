@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.consort.Delivery;
 import org.consort.Member;
+import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.control.ChangeExecution;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
 import org.consort.control.Decision;
 import org.consort.control.Result;
 import org.consort.models.ModelStateMachine;
@@ -305,7 +305,8 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         if (!type.equals(HEADS)) {
             handlerRegistry.settle(change, decision);
         }
-        change.caller().ifPresent(c -> context().complete(() -> c.complete(new Conclusion.Decided(decision))));
+        change.caller()
+                .ifPresent(c -> context().complete(() -> c.complete(new Outcome.Done<>(decision.receipt(), decision))));
         ejectDiverged(change, results);
         conflicts.remove(change).forEach(this::start);
     }
@@ -361,7 +362,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         change.caller()
                 .ifPresent(c -> context()
                         .complete(() -> c.complete(
-                                new Conclusion.Unknown(why + "; see the history of another member for its outcome"))));
+                                new Outcome.Unknown<>(why + "; see the history of another member for its outcome"))));
     }
 
     private void submit(ByteWriter entry) {

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.Outcome;
 import org.consort.Registration;
-import org.consort.control.Conclusion;
+import org.consort.control.Decision;
 import org.consort.control.DecisionFunction;
 import org.consort.control.Handler;
 import org.consort.control.Result;
@@ -25,7 +26,7 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     private final HandlerExecutor executor = new HandlerExecutor();
     private final Map<String, RegisteredHandler> handlers = new ConcurrentHashMap<>();
     private final Map<String, DecisionFunction> judgements = new ConcurrentHashMap<>();
-    private final Map<Long, CompletableFuture<Conclusion>> callers = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<Outcome<Decision>>> callers = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
 
     LocalRegistry() {
@@ -106,12 +107,12 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     }
 
     /** Registers a caller that waits for the change with this token. */
-    void register(long token, CompletableFuture<Conclusion> conclusion) {
+    void register(long token, CompletableFuture<Outcome<Decision>> conclusion) {
         callers.put(token, conclusion);
     }
 
     /** Removes and returns the caller that waits for the change with this token. */
-    Optional<CompletableFuture<Conclusion>> takeCaller(long token) {
+    Optional<CompletableFuture<Outcome<Decision>>> takeCaller(long token) {
         return Optional.ofNullable(callers.remove(token));
     }
 }

@@ -9,10 +9,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.control.ChangeExecution;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
+import org.consort.control.Decision;
 import org.consort.control.Handler;
 import org.consort.control.Result;
 import org.consort.spi.ByteReader;
@@ -29,7 +30,7 @@ final class PendingChange {
     private final Set<Integer> ordinals;
 
     /** The caller that waits for the decision at this member. */
-    private Optional<CompletableFuture<Conclusion>> caller = Optional.empty();
+    private Optional<CompletableFuture<Outcome<Decision>>> caller = Optional.empty();
 
     /** The handler that this member asked to prepare the change. */
     private Optional<Handler> preparer = Optional.empty();
@@ -116,11 +117,11 @@ final class PendingChange {
         return first;
     }
 
-    Optional<CompletableFuture<Conclusion>> caller() {
+    Optional<CompletableFuture<Outcome<Decision>>> caller() {
         return caller;
     }
 
-    void caller(CompletableFuture<Conclusion> waiting) {
+    void caller(CompletableFuture<Outcome<Decision>> waiting) {
         caller = Optional.of(waiting);
     }
 

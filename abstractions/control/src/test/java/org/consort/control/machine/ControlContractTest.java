@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.ChangeExecution;
 import org.consort.control.CommitRule;
@@ -53,7 +54,7 @@ class ControlContractTest extends AbstractionContract {
 
     @Override
     protected Optional<CompletableFuture<?>> ask(Object api) {
-        return Optional.of(((Control) api).submit(Change.of(VOTED, "x")));
+        return Optional.of(Outcome.of(((Control) api).submit(Change.of(VOTED, "x"))));
     }
 
     /** Reports what it executes, and the sum so far, which reveals a state that differs from the group's. */

@@ -15,7 +15,6 @@ import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.ChangeHandler;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
 import org.consort.control.Decision;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
@@ -89,7 +88,7 @@ class ControlTest {
 
     @Test
     void decides_when_a_target_leaves_before_it_answered() {
-        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(CommitRule.majority()));
+        CompletableFuture<Outcome<Decision>> conclusion = submit(change("x").decidedBy(CommitRule.majority()));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
         log.get("a").settle();
@@ -103,7 +102,7 @@ class ControlTest {
 
     @Test
     void a_target_that_left_stays_lost_though_its_answer_comes_later() {
-        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(CommitRule.majority()));
+        CompletableFuture<Outcome<Decision>> conclusion = submit(change("x").decidedBy(CommitRule.majority()));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
         log.members.values().forEach(TestMember::settle);
@@ -116,7 +115,7 @@ class ControlTest {
 
     @Test
     void expires_when_a_target_never_answers() {
-        CompletableFuture<Conclusion> conclusion = submit(change("x"));
+        CompletableFuture<Outcome<Decision>> conclusion = submit(change("x"));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
         List<Runnable> stuck = List.copyOf(log.get("b").work());
@@ -164,7 +163,7 @@ class ControlTest {
 
     @Test
     void expires_when_nobody_knows_the_function() {
-        CompletableFuture<Conclusion> conclusion = submit(change("x").decidedBy(CommitRule.named("unheard-of")));
+        CompletableFuture<Outcome<Decision>> conclusion = submit(change("x").decidedBy(CommitRule.named("unheard-of")));
         log.settle();
         assertFalse(conclusion.isDone());
         log.members.values().forEach(TestMember::fireTimers);
@@ -175,26 +174,26 @@ class ControlTest {
 
     @Test
     void rejects_a_change_whose_type_is_not_registered_here() {
-        Conclusion conclusion = submit(Change.of("unheard-of", "x")).join();
+        Outcome<Decision> conclusion = submit(Change.of("unheard-of", "x")).join();
 
         assertEquals(
                 Outcome.Reason.NO_SUCH_TARGET,
-                assertInstanceOf(Conclusion.Rejected.class, conclusion).reason());
+                assertInstanceOf(Outcome.NotExecuted.class, conclusion).reason());
     }
 
     @Test
     void refuses_more_changes_than_it_keeps_open() {
         log.unchecked = true;
-        List<CompletableFuture<Conclusion>> all = new ArrayList<>();
+        List<CompletableFuture<Outcome<Decision>>> all = new ArrayList<>();
         for (int i = 0; i <= Limits.PENDING; i++) {
             all.add(submit(Change.of(Recorder.LOOSE, "x" + i).at(Target.members("a"))));
         }
         log.settle();
 
-        Conclusion last = all.get(Limits.PENDING).join();
+        Outcome<Decision> last = all.get(Limits.PENDING).join();
         assertEquals(
                 Outcome.Reason.BUSY,
-                assertInstanceOf(Conclusion.Rejected.class, last).reason());
+                assertInstanceOf(Outcome.NotExecuted.class, last).reason());
         assertTrue(all.subList(0, Limits.PENDING).stream()
                 .allMatch(c -> c.join().orThrow().committed()));
     }
@@ -207,7 +206,7 @@ class ControlTest {
             submit(Change.of(Recorder.CELLS, "k" + i + "=1")
                     .decidedBy(CommitRule.any())
                     .at(Target.members("a")));
-            CompletableFuture<Conclusion> atB =
+            CompletableFuture<Outcome<Decision>> atB =
                     i == Limits.STEPS + 2 ? submit(change("x").at(Target.members("b"))) : new CompletableFuture<>();
             b.work().clear();
             settleAllBut(b);
@@ -266,7 +265,7 @@ class ControlTest {
     @Test
     void executes_inline_changes_with_nothing_but_their_own_entry() {
         int before = log.events.size();
-        CompletableFuture<Conclusion> conclusion = submit(Change.of(Recorder.LINES, "one line"));
+        CompletableFuture<Outcome<Decision>> conclusion = submit(Change.of(Recorder.LINES, "one line"));
         log.settle();
 
         assertEquals(before + 1, log.events.size());
@@ -312,7 +311,8 @@ class ControlTest {
     @Test
     void compares_the_heads_of_all_members_at_one_place() {
         decide(change("x"));
-        CompletableFuture<Conclusion> conclusion = log.get("b").control().compareHeads();
+        CompletableFuture<Outcome<Decision>> conclusion =
+                Outcome.of(log.get("b").control().compareHeads());
         log.settle();
 
         assertEquals(
@@ -323,13 +323,13 @@ class ControlTest {
 
     @Test
     void tells_callers_that_the_outcome_is_unknown_when_it_stops() {
-        CompletableFuture<Conclusion> conclusion = submit(change("x"));
+        CompletableFuture<Outcome<Decision>> conclusion = submit(change("x"));
         log.orderAll();
         log.get("a").step();
         log.get("a").machine.stop();
         log.get("a").settle();
 
-        assertInstanceOf(Conclusion.Unknown.class, conclusion.join());
+        assertInstanceOf(Outcome.Unknown.class, conclusion.join());
     }
 
     @Test
@@ -354,12 +354,12 @@ class ControlTest {
         return Change.of(Recorder.LEDGER, argument);
     }
 
-    private CompletableFuture<Conclusion> submit(Change change) {
-        return log.get("a").control().submit(change);
+    private CompletableFuture<Outcome<Decision>> submit(Change change) {
+        return Outcome.of(log.get("a").control().submit(change));
     }
 
     private Decision decide(Change change) {
-        CompletableFuture<Conclusion> conclusion = submit(change);
+        CompletableFuture<Outcome<Decision>> conclusion = submit(change);
         log.settle();
         return conclusion.join().orThrow();
     }

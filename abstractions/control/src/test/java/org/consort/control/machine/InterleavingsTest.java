@@ -16,7 +16,6 @@ import java.util.stream.LongStream;
 import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
 import org.consort.control.Decision;
 import org.consort.control.History;
 import org.consort.control.Result;
@@ -55,7 +54,7 @@ class InterleavingsTest {
 
         private final Random random;
         private final TestLog log;
-        private final Map<CompletableFuture<Conclusion>, TestMember> calls = new LinkedHashMap<>();
+        private final Map<CompletableFuture<Outcome<Decision>>, TestMember> calls = new LinkedHashMap<>();
         private final List<TestMember> former = new ArrayList<>();
         private int joined;
         private int submitted;
@@ -110,15 +109,16 @@ class InterleavingsTest {
             Change change =
                     Change.of(types[random.nextInt(4)], argument).at(target()).decidedBy(rule());
             TestMember from = any();
-            CompletableFuture<Conclusion> call = from.control().submit(change);
+            CompletableFuture<Outcome<Decision>> call =
+                    Outcome.of(from.control().submit(change));
             if (!from.entered) {
-                Conclusion.Rejected rejected = assertInstanceOf(Conclusion.Rejected.class, call.join());
+                Outcome.NotExecuted<?> rejected = assertInstanceOf(Outcome.NotExecuted.class, call.join());
                 assertEquals(Outcome.Reason.NOT_A_MEMBER, rejected.reason());
                 return;
             }
             calls.put(call, from);
             if (random.nextInt(30) == 0) {
-                calls.put(from.control().compareHeads(), from);
+                calls.put(Outcome.of(from.control().compareHeads()), from);
             }
         }
 
@@ -230,10 +230,10 @@ class InterleavingsTest {
             calls.forEach((call, from) -> {
                 assertTrue(call.isDone(), "a call at " + from.self() + " never ended");
                 if (!from.isOver()) {
-                    assertInstanceOf(Conclusion.Decided.class, call.join());
+                    assertInstanceOf(Outcome.Done.class, call.join());
                 }
-                if (call.join() instanceof Conclusion.Decided decided) {
-                    noneDiverged(decided.decision());
+                if (call.join() instanceof Outcome.Done<Decision> decided) {
+                    noneDiverged(decided.value());
                 }
             });
             TestMember first = log.members.values().iterator().next();

@@ -13,8 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
 import org.consort.control.Change;
-import org.consort.control.Conclusion;
+import org.consort.control.Decision;
 import org.consort.control.Target;
 import org.consort.spi.ByteWriter;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class JoinerTest {
     void a_joiner_in_the_middle_of_a_change_commits_it_without_being_a_target() {
         submit(Change.of(Recorder.LEDGER, "before"));
         log.settle();
-        CompletableFuture<Conclusion> open = submit(Change.of(Recorder.LEDGER, "under way"));
+        CompletableFuture<Outcome<Decision>> open = submit(Change.of(Recorder.LEDGER, "under way"));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
 
@@ -194,7 +195,7 @@ class JoinerTest {
         log.settle();
     }
 
-    private CompletableFuture<Conclusion> submit(Change change) {
-        return log.get("a").control().submit(change);
+    private CompletableFuture<Outcome<Decision>> submit(Change change) {
+        return Outcome.of(log.get("a").control().submit(change));
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
+import org.consort.control.Decision;
 import org.junit.jupiter.api.Test;
 
 /** Registrations and calls of users whose member is declared dead and rejoins. */
@@ -27,7 +27,7 @@ class RejoinTest {
         TestMember c = rejoin("c");
         decide(Change.of(Recorder.LEDGER, "two"));
         decide(Change.of(Recorder.LINES, "two"));
-        Conclusion never = decide(Change.of(Recorder.LEDGER, "three").decidedBy(CommitRule.named("never")));
+        Outcome<Decision> never = decide(Change.of(Recorder.LEDGER, "three").decidedBy(CommitRule.named("never")));
 
         assertEquals(List.of("one", "two"), c.handler(Recorder.LEDGER).committed);
         assertEquals(List.of("one", "two"), c.handler(Recorder.LINES).committed);
@@ -51,23 +51,24 @@ class RejoinTest {
     void what_is_asked_for_before_between_and_at_the_end_of_incarnations_is_concluded() {
         TestMember first = TestLog.of("x").get("x");
         Recorder.registerAll(first);
-        assertRejected(first.control().submit(Change.of(Recorder.LEDGER, "early")));
-        assertRejected(first.control().compareHeads());
+        assertRejected(Outcome.of(first.control().submit(Change.of(Recorder.LEDGER, "early"))));
+        assertRejected(Outcome.of(first.control().compareHeads()));
 
         TestMember c = log.get("c");
-        CompletableFuture<Conclusion> ordered = c.control().submit(Change.of(Recorder.LEDGER, "ordered"));
+        CompletableFuture<Outcome<Decision>> ordered =
+                Outcome.of(c.control().submit(Change.of(Recorder.LEDGER, "ordered")));
         log.orderAll();
         c.step();
-        CompletableFuture<Conclusion> sent = c.control().submit(Change.of(Recorder.LEDGER, "sent"));
+        CompletableFuture<Outcome<Decision>> sent = Outcome.of(c.control().submit(Change.of(Recorder.LEDGER, "sent")));
         TestMember next = log.exclude("c");
-        assertRejected(c.control().submit(Change.of(Recorder.LEDGER, "between")));
+        assertRejected(Outcome.of(c.control().submit(Change.of(Recorder.LEDGER, "between"))));
         c.settle();
 
-        assertInstanceOf(Conclusion.Unknown.class, ordered.join());
-        assertInstanceOf(Conclusion.Unknown.class, sent.join());
+        assertInstanceOf(Outcome.Unknown.class, ordered.join());
+        assertInstanceOf(Outcome.Unknown.class, sent.join());
         log.admit(next, log.get("a"));
         log.settle();
-        assertInstanceOf(Conclusion.Decided.class, decideAt(next, Change.of(Recorder.LEDGER, "after")));
+        assertInstanceOf(Outcome.Done.class, decideAt(next, Change.of(Recorder.LEDGER, "after")));
     }
 
     @Test
@@ -115,18 +116,19 @@ class RejoinTest {
         return next;
     }
 
-    private Conclusion decide(Change change) {
+    private Outcome<Decision> decide(Change change) {
         return decideAt(log.get("a"), change);
     }
 
-    private Conclusion decideAt(TestMember at, Change change) {
-        CompletableFuture<Conclusion> conclusion = at.control().submit(change);
+    private Outcome<Decision> decideAt(TestMember at, Change change) {
+        CompletableFuture<Outcome<Decision>> conclusion =
+                Outcome.of(at.control().submit(change));
         log.settle();
         return conclusion.join();
     }
 
-    private static void assertRejected(CompletableFuture<Conclusion> conclusion) {
-        Conclusion.Rejected rejected = assertInstanceOf(Conclusion.Rejected.class, conclusion.join());
+    private static void assertRejected(CompletableFuture<Outcome<Decision>> conclusion) {
+        Outcome.NotExecuted<?> rejected = assertInstanceOf(Outcome.NotExecuted.class, conclusion.join());
         assertEquals(Outcome.Reason.NOT_A_MEMBER, rejected.reason());
     }
 }

@@ -9,7 +9,6 @@ import org.consort.control.Change;
 import org.consort.control.ChangeExecution;
 import org.consort.control.ChangeHandler;
 import org.consort.control.CommitRule;
-import org.consort.control.Conclusion;
 import org.consort.control.Control;
 import org.consort.control.Decision;
 import org.consort.control.Target;
@@ -51,7 +50,7 @@ final class RollingUpgrade implements ChangeHandler {
     }
 
     /** Upgrades everybody if most workers can run the version. */
-    static CompletableFuture<Conclusion> to(String version, Group group) {
+    static CompletableFuture<Decision> to(String version, Group group) {
         Change change = Change.of("upgrade", version)
                 .at(Target.where("role=worker"))
                 .decidedBy(CommitRule.majority())

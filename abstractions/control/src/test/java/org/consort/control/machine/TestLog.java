@@ -123,7 +123,7 @@ final class TestLog {
         install(more);
     }
 
-    void submit(TestMember from, ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+    void submit(TestMember from, ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
         ByteBuffer copy = TargetAnswer.copy(payload);
         submissions.add(() -> order(from, copy, outcome));
     }
@@ -142,7 +142,7 @@ final class TestLog {
         assertEquals(expected, state, "state of " + member.member + " after event " + member.position);
     }
 
-    private void order(TestMember from, ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+    private void order(TestMember from, ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
         int index = events.size() + 1;
         events.add(m -> {
             boolean local = m == from;

@@ -124,15 +124,15 @@ final class TestMember extends RecordingContext {
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
+    public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
         return entered || isOver()
                 ? super.submit(payload, level)
                 : CompletableFuture.completedFuture(
-                        new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, "not in the view yet"));
+                        new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "not in the view yet"));
     }
 
     @Override
-    protected void order(ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+    protected void order(ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
         log.submit(this, payload, outcome);
     }
 
@@ -141,7 +141,7 @@ final class TestMember extends RecordingContext {
         log.answer(this, voteId, answer);
     }
 
-    static Outcome acknowledged(long index, ByteBuffer result) {
-        return new Outcome.Acknowledged(new Receipt(TestLog.EPOCH, index), result);
+    static Outcome<ByteBuffer> acknowledged(long index, ByteBuffer result) {
+        return new Outcome.Done<>(new Receipt(TestLog.EPOCH, index), result);
     }
 }

@@ -12,11 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Registration;
-import org.consort.Reply;
-import org.consort.ReplyException;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
@@ -33,10 +32,12 @@ import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.models.DeclinedException;
 import org.consort.models.Names;
+import org.consort.spi.ValueFuture;
+import org.consort.spi.model.Model;
 
 /**
  * The {@link Database} that users call, on any thread and across all incarnations of the member. It turns calls into log
- * entries, and outcomes into replies.
+ * entries, and responses into results.
  */
 final class DatabaseApi implements Database {
 
@@ -55,18 +56,18 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> create(String table, long quotaBytes) {
-        return write(RequestCodec.create(Names.check("table name", table), checkedQuota(quotaBytes)));
+    public CompletableFuture<Long> create(String table, long quotaBytes) {
+        return ValueFuture.of(write(RequestCodec.create(Names.check("table name", table), checkedQuota(quotaBytes))));
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> quota(String table, long quotaBytes) {
-        return write(RequestCodec.quota(Names.check("table name", table), checkedQuota(quotaBytes)));
+    public CompletableFuture<Long> quota(String table, long quotaBytes) {
+        return ValueFuture.of(write(RequestCodec.quota(Names.check("table name", table), checkedQuota(quotaBytes))));
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> drop(String table) {
-        return write(RequestCodec.drop(Names.check("table name", table)));
+    public CompletableFuture<Long> drop(String table) {
+        return ValueFuture.of(write(RequestCodec.drop(Names.check("table name", table))));
     }
 
     @Override
@@ -77,33 +78,33 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> put(String table, Key key, byte[] value) {
+    public CompletableFuture<Long> put(String table, Key key, byte[] value) {
         ByteBuffer entry = RequestCodec.put(Names.check("table name", table), checked(key), checked(value));
-        return limit.allows(store(), table, key, value.length) ? write(entry) : full();
+        return ValueFuture.of(limit.allows(store(), table, key, value.length) ? write(entry) : full());
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> putIfRevision(String table, Key key, long revision, byte[] value) {
+    public CompletableFuture<Long> putIfRevision(String table, Key key, long revision, byte[] value) {
         if (revision < 0) {
             throw new IllegalArgumentException("revision " + revision
                     + " of a row: use that of the row that was read, or 0 if the row must not exist");
         }
         ByteBuffer entry = RequestCodec.putIf(Names.check("table name", table), checked(key), revision, checked(value));
-        return limit.allows(store(), table, key, value.length) ? write(entry) : full();
+        return ValueFuture.of(limit.allows(store(), table, key, value.length) ? write(entry) : full());
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> delete(String table, Key key) {
-        return write(RequestCodec.delete(Names.check("table name", table), checked(key)));
+    public CompletableFuture<Long> delete(String table, Key key) {
+        return ValueFuture.of(write(RequestCodec.delete(Names.check("table name", table), checked(key))));
     }
 
     @Override
-    public CompletableFuture<Reply<CommitResult>> submit(Transaction transaction) {
-        return submit(RequestCodec.TRANSACTION, transaction);
+    public CompletableFuture<CommitResult> submit(Transaction transaction) {
+        return ValueFuture.of(submit(RequestCodec.TRANSACTION, transaction));
     }
 
     /** @param kind of the entry */
-    CompletableFuture<Reply<CommitResult>> submit(int kind, Transaction transaction) {
+    CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
         transaction.steps().forEach(step -> Names.check("table name", step.table()));
         return limit.allows(store(), transaction.steps())
                 ? submit(RequestCodec.transaction(kind, transaction), ResponseCodec::committed)
@@ -111,27 +112,27 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> transact(TransactionContext.Body<T> body) {
-        return interactive.transact(requireNonNull(body, "body"));
+    public <T> CompletableFuture<T> transact(TransactionContext.Body<T> body) {
+        return ValueFuture.of(interactive.transact(requireNonNull(body, "body")));
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
-        return interactive.transact(locks, requireNonNull(body, "body"));
+    public <T> CompletableFuture<T> transact(LockRequest locks, TransactionContext.Body<T> body) {
+        return ValueFuture.of(interactive.transact(locks, requireNonNull(body, "body")));
     }
 
     @Override
-    public CompletableFuture<Reply<LockHandle>> lock(LockRequest request) {
-        return lock(request, LockHold.Purpose.USER);
+    public CompletableFuture<LockHandle> lock(LockRequest request) {
+        return ValueFuture.of(lock(request, LockHold.Purpose.USER));
     }
 
-    CompletableFuture<Reply<LockHandle>> lock(LockRequest request, LockHold.Purpose purpose) {
+    CompletableFuture<Outcome<LockHandle>> lock(LockRequest request, LockHold.Purpose purpose) {
         request.scopes().forEach(scope -> Names.check("table name", scope.table()));
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return notYet();
         }
-        CompletableFuture<Reply<LockHandle>> granted = at.get().context().future();
+        CompletableFuture<Outcome<LockHandle>> granted = at.get().context().future();
         long token = registry.register(granted);
         var unused = at.get()
                 .context()
@@ -147,22 +148,22 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> unlock(LockHandle grant) {
-        return write(RequestCodec.unlock(grant));
+    public CompletableFuture<Long> unlock(LockHandle grant) {
+        return ValueFuture.of(write(RequestCodec.unlock(grant)));
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> renew(LockHandle grant, Duration lease) {
+    public CompletableFuture<Long> renew(LockHandle grant, Duration lease) {
         if (lease.compareTo(Duration.ofMillis(1)) < 0 || lease.compareTo(LockRequest.LONGEST) > 0) {
             throw new IllegalArgumentException(
                     "a lease of " + lease + ": use 1 ms to " + LockRequest.LONGEST.toDays() + " days");
         }
-        return write(RequestCodec.renew(grant, lease));
+        return ValueFuture.of(write(RequestCodec.renew(grant, lease)));
     }
 
     @Override
-    public CompletableFuture<Reply<List<LockInfo>>> locks() {
-        return linearizable(machine -> machine.state().locks().info());
+    public CompletableFuture<List<LockInfo>> locks() {
+        return ValueFuture.of(linearizable(machine -> machine.state().locks().info()));
     }
 
     @Override
@@ -171,10 +172,11 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<Optional<Row>>> read(String table, Key key) {
+    public CompletableFuture<Optional<Row>> read(String table, Key key) {
         Names.check("table name", table);
         checked(key);
-        return linearizable(machine -> SnapshotReads.find(machine.state().store(), table, key));
+        return ValueFuture.of(
+                linearizable(machine -> SnapshotReads.find(machine.state().store(), table, key)));
     }
 
     @Override
@@ -188,8 +190,9 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<DatabaseSnapshot>> linearizableSnapshot() {
-        return linearizable(machine -> SnapshotReads.now(machine.state().store()));
+    public CompletableFuture<DatabaseSnapshot> linearizableSnapshot() {
+        return ValueFuture.of(
+                linearizable(machine -> SnapshotReads.now(machine.state().store())));
     }
 
     @Override
@@ -203,11 +206,11 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> compact(long revision) {
+    public CompletableFuture<Long> compact(long revision) {
         if (revision < 0) {
             throw new IllegalArgumentException("revision " + revision + ": use 0 at least");
         }
-        return write(RequestCodec.compact(revision));
+        return ValueFuture.of(write(RequestCodec.compact(revision)));
     }
 
     @Override
@@ -240,62 +243,64 @@ final class DatabaseApi implements Database {
      * Reads the state on the group's thread, once it contains everything that was acknowledged anywhere before the call.
      * Completes on the callback thread.
      */
-    <T> CompletableFuture<Reply<T>> linearizable(Function<DatabaseStateMachine, T> look) {
+    <T> CompletableFuture<Outcome<T>> linearizable(Function<DatabaseStateMachine, T> look) {
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return notYet();
         }
         DatabaseStateMachine machine = at.get();
-        CompletableFuture<Reply<T>> reply = machine.context().future();
+        CompletableFuture<Outcome<T>> reply = machine.context().future();
         machine.context().readPoint(outcome -> {
-            if (outcome instanceof Outcome.Acknowledged read) {
-                Reply<T> seen = look(machine, read.receipt(), look);
+            if (outcome instanceof Outcome.Done<Receipt> read) {
+                Outcome<T> seen = look(machine, read.receipt(), look);
                 machine.context().complete(() -> reply.complete(seen));
             } else {
-                reply.complete(ResponseCodec.missed(outcome));
+                reply.complete(outcome.asFailure());
             }
         });
         return reply;
     }
 
-    private static <T> Reply<T> look(
+    private static <T> Outcome<T> look(
             DatabaseStateMachine machine, Receipt receipt, Function<DatabaseStateMachine, T> look) {
         try {
-            return new Reply.Done<>(receipt, look.apply(machine));
+            return new Outcome.Done<>(receipt, look.apply(machine));
         } catch (DeclinedException declined) {
-            return new Reply.Refused<>(declined.reason(), declined.detail());
+            return new Outcome.Rejected<>(declined.reason(), declined.detail());
         }
     }
 
-    private CompletableFuture<Reply<Long>> write(ByteBuffer entry) {
+    private CompletableFuture<Outcome<Long>> write(ByteBuffer entry) {
         return submit(entry, ResponseCodec::revision);
     }
 
-    private <T> CompletableFuture<Reply<T>> submit(ByteBuffer entry, Function<Outcome, Reply<T>> reply) {
+    private <T> CompletableFuture<Outcome<T>> submit(
+            ByteBuffer entry, Function<Outcome<ByteBuffer>, Outcome<T>> reply) {
         Optional<DatabaseStateMachine> at = registry.serving();
         return at.isEmpty()
                 ? notYet()
                 : at.get().context().submit(entry, Delivery.ATOMIC).thenApply(reply);
     }
 
-    private <T> CompletableFuture<Reply<T>> full() {
-        return CompletableFuture.completedFuture(new Reply.Refused<>(DatabaseError.QUOTA, limit.refusal(store())));
+    private <T> CompletableFuture<Outcome<T>> full() {
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(DatabaseError.QUOTA, limit.refusal(store())));
     }
 
     /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
-    <T> CompletableFuture<Reply<T>> notYet() {
-        return CompletableFuture.completedFuture(new Reply.Rejected<>(
-                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail()));
+    <T> CompletableFuture<Outcome<T>> notYet() {
+        return CompletableFuture.completedFuture(Model.notJoined(group));
     }
 
     /** The rows that can be read at this member. */
     private RowStore rows() {
-        DatabaseState state = state();
+        DatabaseState state = registry.serving()
+                .orElseThrow(() -> Model.notJoined(group).exception())
+                .state();
         if (state.isEmptied()) {
-            throw new ReplyException(new Reply.Rejected<>(
+            throw new NotExecutedException(
                     Outcome.Reason.NOT_A_MEMBER,
                     "this node has released its rows to make room for the group's, and does not have those yet: "
-                            + group.stateDetail()));
+                            + group.stateDetail());
         }
         return state.store();
     }

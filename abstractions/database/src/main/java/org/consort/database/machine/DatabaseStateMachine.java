@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.consort.Delivery;
 import org.consort.ErrorCode;
+import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.View;
 import org.consort.database.DatabaseError;
 import org.consort.database.LockHandle;
@@ -188,8 +188,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         List<LockHold> turns = state.locks().all().stream()
                 .filter(hold -> hold.scopes().stream().anyMatch(scope -> scope.table() == table))
                 .toList();
-        turns.forEach(turn ->
-                tell(turn, new Reply.Refused<>(DatabaseError.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
+        turns.forEach(turn -> tell(
+                turn, new Outcome.Rejected<>(DatabaseError.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
         release(turns, receipt(entry));
         state.store().drop(table, entry.index());
         registry.watchers().wake(this);
@@ -277,8 +277,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         return NOTHING;
     }
 
-    private static Reply<LockHandle> timedOut(LockHold hold) {
-        return new Reply.Refused<>(
+    private static Outcome<LockHandle> timedOut(LockHold hold) {
+        return new Outcome.Rejected<>(
                 DatabaseError.TIMED_OUT, hold + " was not granted before its timeout: another lock still blocks it");
     }
 
@@ -296,15 +296,15 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         }
         LockTable.Passed passed = state.locks().release(gone, at, state.store().ticks());
         for (LockHold hold : passed.granted()) {
-            tell(hold, new Reply.Done<>(at, new LockHandle(hold.lock(), at)));
+            tell(hold, new Outcome.Done<>(at, new LockHandle(hold.lock(), at)));
         }
         for (LockHold hold : passed.victims()) {
-            tell(hold, new Reply.Refused<>(DatabaseError.DEADLOCK, hold + " and others would wait for each other"));
+            tell(hold, new Outcome.Rejected<>(DatabaseError.DEADLOCK, hold + " and others would wait for each other"));
         }
         arm();
     }
 
-    private void tell(LockHold hold, Reply<LockHandle> reply) {
+    private void tell(LockHold hold, Outcome<LockHandle> reply) {
         hold.caller.ifPresent(
                 caller -> context().complete(() -> registry.orphans().answer(caller, reply)));
         hold.caller = Optional.empty();
@@ -359,7 +359,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         for (LockHold hold : new ArrayList<>(state.locks().all())) {
             tell(
                     hold,
-                    new Reply.Unknown<>("this incarnation of the member ended while " + hold
+                    new Outcome.Unknown<>("this incarnation of the member ended while " + hold
                             + " waited; a later one does not hold it"));
         }
     }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.LockHandle;
@@ -35,32 +35,32 @@ final class InteractiveTransactions {
     }
 
     /** Optimistic: checks at the commit that what was read has not changed, and starts again if it has. */
-    <T> CompletableFuture<Reply<T>> transact(TransactionContext.Body<T> body) {
+    <T> CompletableFuture<Outcome<T>> transact(TransactionContext.Body<T> body) {
         return toldOf(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)));
     }
 
     /** Bodies run on worker threads; the reply completes on the callback thread. */
-    private <T> CompletableFuture<Reply<T>> toldOf(Consumer<CompletableFuture<Reply<T>>> work) {
+    private <T> CompletableFuture<Outcome<T>> toldOf(Consumer<CompletableFuture<Outcome<T>>> work) {
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return api.notYet();
         }
-        CompletableFuture<Reply<T>> end = at.get().context().future();
+        CompletableFuture<Outcome<T>> end = at.get().context().future();
         work.accept(end);
-        CompletableFuture<Reply<T>> told =
+        CompletableFuture<Outcome<T>> told =
                 end.whenCompleteAsync((reply, never) -> {}, at.get().context()::complete);
         var unused = told.whenComplete((reply, gaveUp) -> end.complete(cancelled()));
         return told;
     }
 
-    private static <T> Reply<T> cancelled() {
-        return new Reply.Refused<>(DatabaseError.BODY_FAILED, "the caller no longer waits for the transaction");
+    private static <T> Outcome<T> cancelled() {
+        return new Outcome.Rejected<>(DatabaseError.BODY_FAILED, "the caller no longer waits for the transaction");
     }
 
     /** Requests a lock, and withdraws the request if the transaction ends before it is granted. */
-    private CompletableFuture<Reply<LockHandle>> request(
+    private CompletableFuture<Outcome<LockHandle>> request(
             LockRequest locks, LockHold.Purpose purpose, CompletableFuture<?> end) {
-        CompletableFuture<Reply<LockHandle>> granted = api.lock(locks, purpose);
+        CompletableFuture<Outcome<LockHandle>> granted = api.lock(locks, purpose);
         var unused = end.thenRun(() -> granted.cancel(false));
         return granted;
     }
@@ -80,19 +80,19 @@ final class InteractiveTransactions {
         Transaction.Builder commit = Transaction.builder();
         turn.ifPresent(own -> commit.withLockThenUnlock(own.grant()));
         var unused = begin().thenAccept(begun -> {
-            if (!(begun instanceof Reply.Done<Begun> done)) {
-                of.end().complete(begun.missed());
+            if (!(begun instanceof Outcome.Done<Begun> done)) {
+                of.end().complete(begun.asFailure());
                 return;
             }
             Receipt read = done.receipt();
             TransactionRecorder recorder = new TransactionRecorder(done.value().reading(), commit, Optional.empty());
             run(done.value(), recorder, of, result -> {
                 if (commit.isEmpty()) {
-                    of.end().complete(new Reply.Done<>(read, result));
+                    of.end().complete(new Outcome.Done<>(read, result));
                     return;
                 }
-                Consumer<Reply<CommitResult>> then = reply -> {
-                    if (left > 1 && !of.end().isDone() && reply.refusal().equals(Optional.of(DatabaseError.CONFLICT))) {
+                Consumer<Outcome<CommitResult>> then = reply -> {
+                    if (left > 1 && !of.end().isDone() && reply.isRejected(DatabaseError.CONFLICT)) {
                         retry(turn, recorder, left - 1, of);
                     } else {
                         of.end().complete(reply.map(committed -> result));
@@ -110,9 +110,9 @@ final class InteractiveTransactions {
 
     /** The conditions of a commit make it safe, not its turn. So if the turn has expired, the commit is submitted again without it. */
     private void commit(
-            Transaction.Builder commit, TransactionRecorder recorder, Turn turn, Consumer<Reply<CommitResult>> then) {
+            Transaction.Builder commit, TransactionRecorder recorder, Turn turn, Consumer<Outcome<CommitResult>> then) {
         submit(RequestCodec.TRANSACTION, commit, reply -> {
-            boolean expired = reply.refusal().equals(Optional.of(DatabaseError.STALE_TOKEN));
+            boolean expired = reply.isRejected(DatabaseError.STALE_TOKEN);
             turn.isOver().set(expired || reply.isDone());
             if (expired) {
                 Transaction.Builder withoutTurn = Transaction.builder();
@@ -140,7 +140,7 @@ final class InteractiveTransactions {
         LockRequest request = new LockRequest(scopes, Optional.of(lease), Optional.of(LONGEST_TURN), Optional.empty());
         var unused = request(request, LockHold.Purpose.TURN, of.end()).thenAccept(locked -> {
             Optional<Turn> turn = Optional.empty();
-            if (locked instanceof Reply.Done<LockHandle> done) {
+            if (locked instanceof Outcome.Done<LockHandle> done) {
                 Turn own = new Turn(done.value(), lease, new AtomicBoolean());
                 turn = Optional.of(own);
                 var unusedToo = of.end().thenAccept(reply -> {
@@ -154,23 +154,23 @@ final class InteractiveTransactions {
     }
 
     /** Pessimistic: nobody else writes what it has locked, until its entry writes and unlocks. */
-    <T> CompletableFuture<Reply<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
+    <T> CompletableFuture<Outcome<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
         return toldOf(end -> lock(locks, body, end));
     }
 
-    private <T> void lock(LockRequest locks, TransactionContext.Body<T> body, CompletableFuture<Reply<T>> end) {
+    private <T> void lock(LockRequest locks, TransactionContext.Body<T> body, CompletableFuture<Outcome<T>> end) {
         var unused = request(locks, LockHold.Purpose.BODY, end).thenAccept(locked -> {
-            if (!(locked instanceof Reply.Done<LockHandle> done)) {
-                end.complete(locked.missed());
+            if (!(locked instanceof Outcome.Done<LockHandle> done)) {
+                end.complete(locked.asFailure());
                 return;
             }
             LockHandle grant = done.value();
             var unusedToo = begin().thenAccept(begun -> {
-                if (begun instanceof Reply.Done<Begun> at) {
+                if (begun instanceof Outcome.Done<Begun> at) {
                     under(grant, locks, at.value(), new Attempt<>(body, end, end));
                 } else {
                     unlock(grant);
-                    end.complete(begun.missed());
+                    end.complete(begun.asFailure());
                 }
             });
         });
@@ -182,7 +182,7 @@ final class InteractiveTransactions {
      * @param caller is done early if the caller has given up
      */
     private record Attempt<T>(
-            TransactionContext.Body<T> body, CompletableFuture<Reply<T>> end, CompletableFuture<?> caller) {
+            TransactionContext.Body<T> body, CompletableFuture<Outcome<T>> end, CompletableFuture<?> caller) {
 
         /** Ends the attempt if the caller has given up, and returns true then. */
         boolean endIfCancelled() {
@@ -197,7 +197,7 @@ final class InteractiveTransactions {
     private <T> void under(LockHandle grant, LockRequest locks, Begun begun, Attempt<T> of) {
         Transaction.Builder commit = Transaction.builder().withLockThenUnlock(grant);
         TransactionRecorder recorder = new TransactionRecorder(begun.reading(), commit, Optional.of(locks.scopes()));
-        CompletableFuture<Reply<T>> end = new CompletableFuture<>();
+        CompletableFuture<Outcome<T>> end = new CompletableFuture<>();
         var unused = end.thenAccept(reply -> {
             if (!reply.isDone()) {
                 unlock(grant);
@@ -206,7 +206,8 @@ final class InteractiveTransactions {
         });
         run(begun, recorder, new Attempt<>(of.body(), end, of.caller()), result -> {
             if (commit.isEmpty()) {
-                var unusedToo = api.unlock(grant).thenAccept(reply -> end.complete(reply.map(unlocked -> result)));
+                var unusedToo =
+                        Outcome.of(api.unlock(grant)).thenAccept(reply -> end.complete(reply.map(unlocked -> result)));
             } else {
                 submit(RequestCodec.TRANSACTION, commit, reply -> end.complete(reply.map(committed -> result)));
             }
@@ -225,7 +226,7 @@ final class InteractiveTransactions {
      */
     private record Begun(DatabaseStateMachine machine, SnapshotReads.Pinned reading) {}
 
-    private CompletableFuture<Reply<Begun>> begin() {
+    private CompletableFuture<Outcome<Begun>> begin() {
         return api.linearizable(
                 machine -> new Begun(machine, SnapshotReads.now(machine.state().store())));
     }
@@ -241,8 +242,8 @@ final class InteractiveTransactions {
                 recorder.complete();
             } catch (Throwable e) {
                 of.end()
-                        .complete(new Reply.Refused<>(
-                                DatabaseError.BODY_FAILED, "the body of the transaction threw " + e));
+                        .complete(new Outcome.Rejected<>(
+                                DatabaseError.BODY_FAILED, "the body of the transaction threw " + e, Optional.of(e)));
                 return;
             }
             if (!of.endIfCancelled()) {
@@ -251,12 +252,12 @@ final class InteractiveTransactions {
         });
     }
 
-    private void submit(int kind, Transaction.Builder commit, Consumer<Reply<CommitResult>> then) {
+    private void submit(int kind, Transaction.Builder commit, Consumer<Outcome<CommitResult>> then) {
         Transaction transaction;
         try {
             transaction = commit.build();
         } catch (IllegalArgumentException e) {
-            then.accept(new Reply.Refused<>(DatabaseError.LIMIT, String.valueOf(e.getMessage())));
+            then.accept(new Outcome.Rejected<>(DatabaseError.LIMIT, String.valueOf(e.getMessage()), Optional.of(e)));
             return;
         }
         var unused = api.submit(kind, transaction).thenAccept(then);

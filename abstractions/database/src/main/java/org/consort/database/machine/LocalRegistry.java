@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.LockHandle;
 import org.consort.models.ModelRegistry;
 
 /** What this node keeps across the incarnations of its member: the serving state machine, callers that wait for locks, and watches. Thread-safe. */
 final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCounters> {
 
-    private final Map<Long, CompletableFuture<Reply<LockHandle>>> callers = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<Outcome<LockHandle>>> callers = new ConcurrentHashMap<>();
     private final AtomicLong tokens = new AtomicLong();
     private final Watchers watchers = new Watchers(this);
     private final OrphanedLocks orphans = new OrphanedLocks(this);
@@ -46,13 +46,13 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
     }
 
     /** Registers a caller that waits for a lock, and returns its token. */
-    long register(CompletableFuture<Reply<LockHandle>> caller) {
+    long register(CompletableFuture<Outcome<LockHandle>> caller) {
         long token = tokens.incrementAndGet();
         callers.put(token, caller);
         return token;
     }
 
-    Optional<CompletableFuture<Reply<LockHandle>>> takeCaller(long token) {
+    Optional<CompletableFuture<Outcome<LockHandle>>> takeCaller(long token) {
         return Optional.ofNullable(callers.remove(token));
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.database.LockHandle;
 import org.consort.spi.MalformedException;
 
@@ -45,7 +45,7 @@ final class LockHold implements Comparable<LockHold> {
     Purpose purpose = Purpose.USER;
 
     /** The caller that waits for it at this member. */
-    Optional<CompletableFuture<Reply<LockHandle>>> caller = Optional.empty();
+    Optional<CompletableFuture<Outcome<LockHandle>>> caller = Optional.empty();
 
     LockHold(long lock, long owner, MemberId member) {
         this.lock = lock;

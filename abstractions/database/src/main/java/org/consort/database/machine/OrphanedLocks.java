@@ -12,7 +12,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.Outcome;
-import org.consort.Reply;
 import org.consort.database.LockHandle;
 
 /**
@@ -44,7 +43,7 @@ final class OrphanedLocks {
     }
 
     /** Withdraws a request as soon as its caller cancels the future, or no longer waits for another reason. */
-    void releaseIfGivenUp(long lock, CompletableFuture<Reply<LockHandle>> caller) {
+    void releaseIfGivenUp(long lock, CompletableFuture<Outcome<LockHandle>> caller) {
         var unused = caller.whenComplete((reply, gaveUp) -> {
             if (gaveUp != null) {
                 release(RequestCodec.abandon(lock));
@@ -53,15 +52,15 @@ final class OrphanedLocks {
     }
 
     /** Completes a caller's future. If that no longer waits, nobody would release the lock, so this does. */
-    void answer(CompletableFuture<Reply<LockHandle>> caller, Reply<LockHandle> reply) {
-        if (!caller.complete(reply) && reply instanceof Reply.Done<LockHandle> granted) {
+    void answer(CompletableFuture<Outcome<LockHandle>> caller, Outcome<LockHandle> reply) {
+        if (!caller.complete(reply) && reply instanceof Outcome.Done<LockHandle> granted) {
             release(RequestCodec.abandon(granted.value().lock()));
         }
     }
 
-    private void settled(ByteBuffer entry, Outcome outcome) {
+    private void settled(ByteBuffer entry, Outcome<ByteBuffer> outcome) {
         // A member that is no longer in the group has lost all its locks anyway.
-        if (outcome instanceof Outcome.Rejected no && no.reason() != Outcome.Reason.NOT_A_MEMBER) {
+        if (outcome instanceof Outcome.NotExecuted<?> no && no.reason() != Outcome.Reason.NOT_A_MEMBER) {
             rejected.add(entry);
             // Set the timer after adding the entry: a state machine that starts to serve in between finds the entry
             // itself.

@@ -126,10 +126,6 @@ final class RequestCodec {
         return out.buffer();
     }
 
-    static ByteBuffer transaction(Transaction transaction) {
-        return transaction(TRANSACTION, transaction);
-    }
-
     static ByteBuffer transaction(int kind, Transaction transaction) {
         ByteWriter out = new ByteWriter(64 * transaction.steps().size()).putByte(kind);
         out.putFlag(transaction.lock().isPresent());

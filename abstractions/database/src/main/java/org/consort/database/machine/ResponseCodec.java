@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
@@ -46,47 +45,36 @@ final class ResponseCodec {
         return out.buffer();
     }
 
-    static boolean isWaiting(Outcome outcome) {
-        return outcome instanceof Outcome.Acknowledged done && Responses.isWaiting(done.result());
+    static boolean isWaiting(Outcome<ByteBuffer> outcome) {
+        return outcome instanceof Outcome.Done<ByteBuffer> done && Responses.isWaiting(done.value());
     }
 
     /** The reply to a write. */
-    static Reply<Long> revision(Outcome outcome) {
+    static Outcome<Long> revision(Outcome<ByteBuffer> outcome) {
         return reply(outcome, (receipt, in) -> receipt.index());
     }
 
     /** The reply to a transaction. */
-    static Reply<CommitResult> committed(Outcome outcome) {
+    static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome) {
         return reply(
                 outcome,
                 (receipt, in) -> new CommitResult(receipt.index(), in.hasRemaining() ? readRows(in) : List.of()));
     }
 
     /** The reply to a request for locks that were granted at once. */
-    static Reply<LockHandle> granted(Outcome outcome) {
+    static Outcome<LockHandle> granted(Outcome<ByteBuffer> outcome) {
         return reply(outcome, (receipt, in) -> new LockHandle(receipt.index(), receipt));
     }
 
-    /** The reply for any outcome except an acknowledgement. */
-    static <T> Reply<T> missed(Outcome outcome) {
-        return reply(outcome, (receipt, in) -> {
-            throw new IllegalStateException("acknowledged");
-        });
-    }
-
-    private static <T> Reply<T> reply(Outcome outcome, BiFunction<Receipt, ByteReader, T> value) {
-        if (outcome instanceof Outcome.Rejected r) {
-            return new Reply.Rejected<>(r);
+    private static <T> Outcome<T> reply(Outcome<ByteBuffer> outcome, BiFunction<Receipt, ByteReader, T> value) {
+        if (!(outcome instanceof Outcome.Done<ByteBuffer> done)) {
+            return outcome.asFailure();
         }
-        if (outcome instanceof Outcome.Unknown u) {
-            return new Reply.Unknown<>(u.detail());
-        }
-        Outcome.Acknowledged done = (Outcome.Acknowledged) outcome;
-        ByteReader in = ByteReader.of(done.result());
+        ByteReader in = ByteReader.of(done.value());
         if (in.hasRemaining() && in.getByte() == Responses.REFUSED) {
-            return new Reply.Refused<>(REASONS[in.getByte()], in.getText());
+            return new Outcome.Rejected<>(REASONS[in.getByte()], in.getText());
         }
-        return new Reply.Done<>(done.receipt(), value.apply(done.receipt(), in));
+        return new Outcome.Done<>(done.receipt(), value.apply(done.receipt(), in));
     }
 
     private static List<Optional<Row>> readRows(ByteReader in) {

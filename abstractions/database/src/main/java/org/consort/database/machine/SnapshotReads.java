@@ -5,9 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.ConsortException;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
@@ -80,21 +81,21 @@ final class SnapshotReads {
     /**
      * The rows at a revision.
      *
-     * @throws ReplyException if they are no longer kept, or this member has not reached the revision yet
+     * @throws ConsortException if they are no longer kept, or this member has not reached the revision yet
      */
     static Pinned at(RowStore store, long revision) {
         if (revision > store.revision()) {
-            throw new ReplyException(new Reply.Rejected<>(
+            throw new NotExecutedException(
                     Outcome.Reason.BUSY,
                     "revision " + revision + " is not here yet, this member is at " + store.revision()
-                            + ": wait for it with latest()"));
+                            + ": wait for it with linearizableSnapshot()");
         }
         WriteHistory.Pin pin = store.history().pin(revision);
         if (pin == null) {
-            throw new ReplyException(new Reply.Refused<>(
+            throw new RejectedException(
                     DatabaseError.COMPACTED,
                     "revision " + revision + " is not kept any more, the oldest is "
-                            + store.history().floor()));
+                            + store.history().floor());
         }
         return new Pinned(store, pin);
     }
@@ -154,7 +155,7 @@ final class SnapshotReads {
             @Nullable Table table = store.directory().get(name);
             if (table == null || table.created > revision()) {
                 DeclinedException why = store.directory().missing(name);
-                throw new ReplyException(new Reply.Refused<>(why.reason(), why.detail()));
+                throw new RejectedException(why.reason(), why.detail());
             }
             return table;
         }

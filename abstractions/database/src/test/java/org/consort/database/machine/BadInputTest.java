@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
@@ -32,24 +32,22 @@ class BadInputTest {
 
     @BeforeEach
     void make_a_table() {
-        cluster.settled(database.create("seats")).orThrow();
+        cluster.settled(database.create("seats"));
     }
 
     @Test
     void a_table_that_is_not_there_is_refused_to_who_reads_too() {
-        Reply<Optional<Row>> reply = cluster.settled(database.read("seat", KEY));
-        assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.refusal());
+        Outcome<Optional<Row>> reply = cluster.settled(Outcome.of(database.read("seat", KEY)));
+        assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.rejection());
         assertTrue(reply.toString().contains("'seats'"), reply.toString());
-        assertEquals(
-                Optional.empty(), cluster.settled(database.read("seats", KEY)).orThrow());
+        assertEquals(Optional.empty(), cluster.settled(database.read("seats", KEY)));
     }
 
     @Test
     void times_that_are_negative_or_without_end_are_said_at_once() {
-        LockHandle grant = cluster.settled(database.lock(LockRequest.exclusive("seats", KEY)))
-                .orThrow();
+        LockHandle grant = cluster.settled(database.lock(LockRequest.exclusive("seats", KEY)));
         for (Duration time : List.of(Duration.ofSeconds(-1), Duration.ZERO, ENDLESS)) {
-            says("use 1 ms to 3650 days", () -> database.renew(grant, time));
+            says("use 1 ms to 3650 days", () -> Outcome.of(database.renew(grant, time)));
             says("use 1 ms to 3650 days", () -> Transaction.builder().put("seats", KEY, new byte[1], time));
             says("days", () -> LockRequest.exclusive("seats", KEY).lease(time));
         }
@@ -58,7 +56,7 @@ class BadInputTest {
 
     @Test
     void negative_revisions_are_said_at_once() {
-        says("or 0", () -> database.putIfRevision("seats", KEY, -1, new byte[1]));
+        says("or 0", () -> Outcome.of(database.putIfRevision("seats", KEY, -1, new byte[1])));
         says("or 0", () -> Transaction.builder().ifRevision("seats", KEY, -1));
         says("or 0", () -> Transaction.builder().ifUnchanged("seats", KeyRange.all(), -1));
         says("the first is 1", () -> Watch.from(0, "seats", KeyRange.all()));
@@ -66,33 +64,33 @@ class BadInputTest {
 
     @Test
     void nothing_in_the_place_of_something_is_named_at_once() {
-        assertNamed("name", () -> database.put(null, KEY, new byte[1]));
-        assertNamed("key", () -> database.put("seats", null, new byte[1]));
-        assertNamed("value", () -> database.put("seats", KEY, null));
-        assertNamed("key", () -> database.read("seats", null));
-        assertNamed("body", () -> database.transact(null));
+        assertNamed("name", () -> Outcome.of(database.put(null, KEY, new byte[1])));
+        assertNamed("key", () -> Outcome.of(database.put("seats", null, new byte[1])));
+        assertNamed("value", () -> Outcome.of(database.put("seats", KEY, null)));
+        assertNamed("key", () -> Outcome.of(database.read("seats", null)));
+        assertNamed("body", () -> Outcome.of(database.transact(null)));
         assertNamed("listener", () -> database.watch(Watch.of("seats", KeyRange.all()), null));
         assertEquals(0, database.tables().get("seats").rows());
     }
 
     @Test
     void a_session_scans_to_the_end_behind_its_own_writes_and_not_for_nothing() {
-        cluster.settled(database.put("seats", KEY, new byte[1])).orThrow();
-        var rows = database.transact(session -> {
+        cluster.settled(database.put("seats", KEY, new byte[1]));
+        var rows = Outcome.of(database.transact(session -> {
             session.put("seats", Key.of("l"), new byte[1]);
             assertThrows(IllegalArgumentException.class, () -> session.scan("seats", KeyRange.all(), 0));
             return session.scan("seats", KeyRange.all(), Integer.MAX_VALUE).size();
-        });
+        }));
         assertEquals(2, cluster.settled(rows).orThrow());
     }
 
     @Test
     void a_body_that_writes_too_much_is_refused_with_the_bound_and_nothing_is_written() {
-        var reply = cluster.settled(database.transact(session -> {
+        var reply = cluster.settled(Outcome.of(database.transact(session -> {
             session.put("seats", KEY, new byte[1]);
             session.put("seats", Key.of("l"), new byte[Transaction.VALUE_BYTES + 1]);
             return 0;
-        }));
+        })));
         assertTrue(reply.toString().contains("use 1048576 at most"), reply.toString());
         assertEquals(0, database.tables().get("seats").rows());
     }

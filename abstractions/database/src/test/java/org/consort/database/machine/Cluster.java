@@ -129,13 +129,13 @@ final class Cluster {
         return new Member(ordinal, new MemberId("m" + ordinal, 1000 + ordinal), Map.of(), Map.of());
     }
 
-    private void order(Node from, ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+    private void order(Node from, ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
         index++;
         Receipt receipt = new Receipt(1, index);
         for (Node node : nodes) {
             ByteBuffer result = node.machine.apply(new OrderedEntry(index, from.member, node == from, payload));
             if (node == from) {
-                node.callback(() -> outcome.complete(new Outcome.Acknowledged(receipt, result.asReadOnlyBuffer())));
+                node.callback(() -> outcome.complete(new Outcome.Done<>(receipt, result.asReadOnlyBuffer())));
             }
         }
         byte[] state = nodes.get(0).save();
@@ -179,9 +179,9 @@ final class Cluster {
         }
 
         @Override
-        protected void order(ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+        protected void order(ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
             if (rejects) {
-                callback(() -> outcome.complete(new Outcome.Rejected(Outcome.Reason.BUSY, "the test says so")));
+                callback(() -> outcome.complete(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "the test says so")));
                 return;
             }
             byte[] copy = new byte[payload.remaining()];

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.database.Database;
 import org.consort.database.Key;
@@ -42,7 +43,7 @@ class DatabaseContractTest extends AbstractionContract {
     @Override
     protected Optional<CompletableFuture<?>> ask(Object api) {
         Database database = (Database) api;
-        return Optional.of(database.lock(LockRequest.exclusive("t1", KeyRange.all())));
+        return Optional.of(Outcome.of(database.lock(LockRequest.exclusive("t1", KeyRange.all()))));
     }
 
     @Override
@@ -58,11 +59,13 @@ class DatabaseContractTest extends AbstractionContract {
             case 3 -> RequestCodec.putIf(table, key, random.below(2) == 0 ? 0 : random.below(60), value);
             case 4 -> RequestCodec.delete(table, key);
             case 5 ->
-                RequestCodec.transaction(Transaction.builder()
-                        .put(table, key, value, Duration.ofMillis(random.between(1, 500)))
-                        .add(table, Key.of("n"), random.below(9), -5)
-                        .delete(table, KeyRange.of("k1", "k3"))
-                        .build());
+                RequestCodec.transaction(
+                        RequestCodec.TRANSACTION,
+                        Transaction.builder()
+                                .put(table, key, value, Duration.ofMillis(random.between(1, 500)))
+                                .add(table, Key.of("n"), random.below(9), -5)
+                                .delete(table, KeyRange.of("k1", "k3"))
+                                .build());
             case 6 -> RequestCodec.lock(1, LockRequest.exclusive(table, key).lease(Duration.ofMillis(200)), purpose);
             case 7 ->
                 RequestCodec.lock(

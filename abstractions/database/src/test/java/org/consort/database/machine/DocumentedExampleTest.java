@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consort.Outcome;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
@@ -25,34 +26,30 @@ class DocumentedExampleTest {
         Cluster cluster = new Cluster(3);
         cluster.settled(new SeatSale(cluster.at(0)).createTables());
         cluster.settled(cluster.at(0)
-                        .submit(Transaction.builder()
-                                .add("money", Key.of("ann"), 15)
-                                .build()))
-                .orThrow();
+                .submit(Transaction.builder().add("money", Key.of("ann"), 15).build()));
         SeatSale here = new SeatSale(cluster.at(1));
         SeatSale there = new SeatSale(cluster.at(2));
         List<Key> sold = new ArrayList<>();
         there.tell(new Sold(sold));
 
-        assertTrue(cluster.settled(here.sell("A1", "ann", 10)).isDone());
+        cluster.settled(here.sell("A1", "ann", 10));
         assertEquals(
                 Optional.of(DatabaseError.CONFLICT),
-                cluster.settled(there.sell("A1", "bob", 0)).refusal());
+                cluster.settled(Outcome.of(there.sell("A1", "bob", 0))).rejection());
         assertEquals(
                 Optional.of(DatabaseError.CONFLICT),
-                cluster.settled(there.sell("A2", "ann", 10)).refusal());
-        assertEquals(
-                Optional.of(Key.of("A2")),
-                cluster.settled(there.sellAny("A", "bob")).orThrow());
-        LockHandle grant = cluster.settled(here.reserve("B")).orThrow();
+                cluster.settled(Outcome.of(there.sell("A2", "ann", 10))).rejection());
+        assertEquals(Optional.of(Key.of("A2")), cluster.settled(there.sellAny("A", "bob")));
+        LockHandle grant = cluster.settled(here.reserve("B"));
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),
-                cluster.settled(there.sell("B1", "bob", 0)).refusal());
-        assertTrue(cluster.settled(here.sellReserved(grant, "B1", "ann")).isDone());
+                cluster.settled(Outcome.of(there.sell("B1", "bob", 0))).rejection());
+        cluster.settled(here.sellReserved(grant, "B1", "ann"));
         cluster.tick(302);
         assertEquals(
                 Optional.of(DatabaseError.STALE_TOKEN),
-                cluster.settled(here.sellReserved(grant, "B2", "ann")).refusal());
+                cluster.settled(Outcome.of(here.sellReserved(grant, "B2", "ann")))
+                        .rejection());
 
         assertEquals(List.of(Key.of("A1"), Key.of("A2"), Key.of("B1")), sold);
         assertEquals(Optional.of("ann"), there.owner("B1"));

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
@@ -31,20 +31,20 @@ class InteractiveTransactionsTest {
 
     @BeforeEach
     void table() {
-        cluster.settled(a.create("t")).orThrow();
+        cluster.settled(a.create("t"));
     }
 
-    private CompletableFuture<Reply<Integer>> update(IntConsumer duringRun) {
-        return a.transact(session -> {
+    private CompletableFuture<Outcome<Integer>> update(IntConsumer duringRun) {
+        return Outcome.of(a.transact(session -> {
             session.get("t", X);
             duringRun.accept(++runs);
             session.put("t", X, new byte[1]);
             return runs;
-        });
+        }));
     }
 
     private void overwrite() {
-        cluster.settled(b.put("t", X, new byte[2])).orThrow();
+        cluster.settled(b.put("t", X, new byte[2]));
     }
 
     @Test
@@ -73,45 +73,46 @@ class InteractiveTransactionsTest {
     void transactions_that_wait_for_their_turn_end_when_the_table_is_dropped() {
         IntConsumer drop = run -> {
             if (run == 5) {
-                cluster.settled(b.drop("t")).orThrow();
+                cluster.settled(b.drop("t"));
             }
         };
         var all = IntStream.range(0, 4).mapToObj(i -> update(drop)).toList();
 
-        assertEquals(1, all.stream().map(cluster::settled).filter(Reply::isDone).count());
+        assertEquals(
+                1, all.stream().map(cluster::settled).filter(Outcome::isDone).count());
     }
 
     @Test
     void a_cancelled_transaction_leaves_the_queue_and_does_not_run() {
-        LockHandle held = cluster.settled(b.lock(LOCK)).orThrow();
-        var waiting = a.transact(LOCK, session -> ++runs);
+        LockHandle held = cluster.settled(b.lock(LOCK));
+        var waiting = Outcome.of(a.transact(LOCK, session -> ++runs));
         cluster.settle();
 
         waiting.cancel(false);
         update(run -> {}).cancel(false);
         cluster.settle();
 
-        assertEquals(1, cluster.settled(a.locks()).orThrow().size());
-        cluster.settled(b.unlock(held)).orThrow();
+        assertEquals(1, cluster.settled(a.locks()).size());
+        cluster.settled(b.unlock(held));
         assertEquals(0, runs);
     }
 
     @Test
     void a_transaction_that_is_cancelled_while_it_runs_writes_nothing_and_unlocks() {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
-        var running = a.transact(LOCK, session -> {
+        var running = Outcome.of(a.transact(LOCK, session -> {
             session.put("t", X, new byte[1]);
             return started.complete(true);
-        });
+        }));
 
         assertTrue(cluster.settled(started.thenApply(running::cancel)));
         assertEquals(Optional.empty(), a.get("t", X));
-        assertEquals(List.of(), cluster.settled(a.locks()).orThrow());
+        assertEquals(List.of(), cluster.settled(a.locks()));
     }
 
     @Test
     void a_fast_transaction_queues_behind_a_slow_one_that_has_its_turn() {
-        List<CompletableFuture<Reply<Boolean>>> fast = new ArrayList<>();
+        List<CompletableFuture<Outcome<Boolean>>> fast = new ArrayList<>();
         var slow = update(run -> {
             fast.add(write(X));
             cluster.settle();
@@ -125,11 +126,11 @@ class InteractiveTransactionsTest {
     /** Kotlin and Scala can throw one. */
     @Test
     void a_body_that_throws_a_plain_throwable_is_aborted_and_unlocks() {
-        var failing = a.transact(LOCK, session -> throwUnchecked(new Throwable("planted")));
+        var failing = Outcome.of(a.transact(LOCK, session -> throwUnchecked(new Throwable("planted"))));
 
         assertEquals(
-                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(failing).refusal());
-        assertEquals(List.of(), cluster.settled(a.locks()).orThrow());
+                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(failing).rejection());
+        assertEquals(List.of(), cluster.settled(a.locks()));
     }
 
     @SuppressWarnings("unchecked")
@@ -139,7 +140,7 @@ class InteractiveTransactionsTest {
 
     @Test
     void a_transaction_that_loses_to_plain_writes_lets_the_next_one_go_first() {
-        List<CompletableFuture<Reply<Boolean>>> waiting = new ArrayList<>();
+        List<CompletableFuture<Outcome<Boolean>>> waiting = new ArrayList<>();
         var losing = update(run -> {
             if (run == 2) {
                 waiting.add(write(X));
@@ -155,7 +156,7 @@ class InteractiveTransactionsTest {
 
     @Test
     void a_turn_for_too_many_rows_to_name_does_not_stop_writers_of_other_rows() {
-        var large = a.transact(session -> {
+        var large = Outcome.of(a.transact(session -> {
             session.get("t", X);
             IntStream.range(0, LockRequest.SCOPES).forEach(i -> session.get("t", Key.of("row" + i)));
             if (++runs == 1) {
@@ -165,16 +166,16 @@ class InteractiveTransactionsTest {
             }
             session.put("t", X, new byte[1]);
             return runs;
-        });
+        }));
 
         assertEquals(2, cluster.settled(large).orThrow());
     }
 
-    private CompletableFuture<Reply<Boolean>> write(Key key) {
-        return b.transact(session -> {
+    private CompletableFuture<Outcome<Boolean>> write(Key key) {
+        return Outcome.of(b.transact(session -> {
             boolean exists = session.get("t", key).isPresent();
             session.put("t", key, new byte[2]);
             return exists;
-        });
+        }));
     }
 }

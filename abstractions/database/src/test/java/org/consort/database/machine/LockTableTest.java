@@ -15,7 +15,6 @@ import java.util.concurrent.TimeoutException;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
@@ -44,21 +43,21 @@ class LockTableTest {
 
     @BeforeEach
     void table() {
-        cluster.settled(a.create("t")).orThrow();
+        cluster.settled(a.create("t"));
     }
 
     @Test
     void an_exclusive_lock_keeps_others_waiting_in_the_order_of_the_log() {
         LockHandle first = lock(a, LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<LockHandle>> second = b.lock(LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<LockHandle>> third = c.lock(LockRequest.exclusive("t", KeyRange.all()));
+        CompletableFuture<Outcome<LockHandle>> second = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
+        CompletableFuture<Outcome<LockHandle>> third = Outcome.of(c.lock(LockRequest.exclusive("t", KeyRange.all())));
         cluster.settle();
         assertFalse(second.isDone() || third.isDone());
-        cluster.settled(a.unlock(first)).orThrow();
+        cluster.settled(a.unlock(first));
         assertTrue(second.isDone() && !third.isDone());
         LockHandle next = second.join().orThrow();
         assertTrue(next.token().compareTo(first.token()) > 0, "the later token is not greater");
-        cluster.settled(b.unlock(next)).orThrow();
+        cluster.settled(b.unlock(next));
         assertTrue(third.join().isDone());
     }
 
@@ -66,28 +65,28 @@ class LockTableTest {
     void shared_locks_are_held_together_and_an_exclusive_one_is_not_overtaken() {
         LockHandle one = lock(a, LockRequest.shared("t", X));
         LockHandle two = lock(b, LockRequest.shared("t", KeyRange.of("a", "z")));
-        CompletableFuture<Reply<LockHandle>> writer = c.lock(LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<LockHandle>> late = a.lock(LockRequest.shared("t", X));
+        CompletableFuture<Outcome<LockHandle>> writer = Outcome.of(c.lock(LockRequest.exclusive("t", X)));
+        CompletableFuture<Outcome<LockHandle>> late = Outcome.of(a.lock(LockRequest.shared("t", X)));
         cluster.settle();
         assertFalse(writer.isDone() || late.isDone());
-        cluster.settled(a.unlock(one)).orThrow();
-        cluster.settled(b.unlock(two)).orThrow();
+        cluster.settled(a.unlock(one));
+        cluster.settled(b.unlock(two));
         assertTrue(writer.isDone() && !late.isDone());
     }
 
     @Test
     void several_locks_are_granted_at_once_or_not_at_all() {
         LockHandle y = lock(a, LockRequest.exclusive("t", Y));
-        CompletableFuture<Reply<LockHandle>> both =
-                b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y)));
+        CompletableFuture<Outcome<LockHandle>> both =
+                Outcome.of(b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y))));
         cluster.settle();
         assertFalse(both.isDone());
-        assertTrue(cluster.settled(a.put("t", X, new byte[1])).isDone(), "a waiting request locks nothing");
-        cluster.settled(a.unlock(y)).orThrow();
+        assertTrue(cluster.settled(Outcome.of(a.put("t", X, new byte[1]))).isDone(), "a waiting request locks nothing");
+        cluster.settled(a.unlock(y));
         assertTrue(both.join().isDone());
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),
-                cluster.settled(a.put("t", X, new byte[1])).refusal());
+                cluster.settled(Outcome.of(a.put("t", X, new byte[1]))).rejection());
     }
 
     @Test
@@ -95,79 +94,81 @@ class LockTableTest {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X).and(LockRequest.shared("t", Y)));
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),
-                cluster.settled(b.put("t", X, new byte[1])).refusal());
+                cluster.settled(Outcome.of(b.put("t", X, new byte[1]))).rejection());
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),
-                cluster.settled(b.delete("t", Y)).refusal());
+                cluster.settled(Outcome.of(b.delete("t", Y))).rejection());
         assertTrue(under(a, grant, X).isDone());
-        assertEquals(Optional.of(DatabaseError.NOT_COVERED), under(a, grant, Y).refusal());
-        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), under(b, grant, X).refusal());
+        assertEquals(Optional.of(DatabaseError.NOT_COVERED), under(a, grant, Y).rejection());
+        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), under(b, grant, X).rejection());
     }
 
     @Test
     void a_token_of_a_lock_that_was_released_is_refused_when_it_is_applied() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
         // Both are submitted at the same time: the log decides.
-        var unlocked = a.unlock(grant);
-        var late = a.submit(
-                Transaction.builder().put("t", X, new byte[1]).withLock(grant).build());
+        var unlocked = Outcome.of(a.unlock(grant));
+        var late = Outcome.of(a.submit(
+                Transaction.builder().put("t", X, new byte[1]).withLock(grant).build()));
         cluster.settle();
         assertTrue(unlocked.join().isDone());
-        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), late.join().refusal());
+        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), late.join().rejection());
         assertEquals(Optional.empty(), a.get("t", X));
     }
 
     @Test
     void a_lease_ends_in_the_time_of_the_log_and_its_token_with_it() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofMillis(300)));
-        CompletableFuture<Reply<LockHandle>> next = b.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<Outcome<LockHandle>> next = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.tick(3);
         assertFalse(next.isDone());
-        cluster.settled(a.renew(grant, Duration.ofMillis(300))).orThrow();
+        cluster.settled(a.renew(grant, Duration.ofMillis(300)));
         cluster.tick(3);
         assertFalse(next.isDone(), "the lease was renewed");
         cluster.tick(1);
         assertTrue(next.join().isDone());
-        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), under(a, grant, X).refusal());
+        assertEquals(Optional.of(DatabaseError.STALE_TOKEN), under(a, grant, X).rejection());
         assertTrue(under(b, next.join().orThrow(), X).isDone());
     }
 
     @Test
     void who_does_not_want_to_wait_is_told() {
         lock(a, LockRequest.exclusive("t", X));
-        var now = cluster.settled(b.lock(LockRequest.shared("t", X).timeout(Duration.ZERO)));
-        assertEquals(Optional.of(DatabaseError.LOCKED), now.refusal());
-        var soon = b.lock(LockRequest.shared("t", X).timeout(Duration.ofMillis(100)));
+        var now = cluster.settled(Outcome.of(b.lock(LockRequest.shared("t", X).timeout(Duration.ZERO))));
+        assertEquals(Optional.of(DatabaseError.LOCKED), now.rejection());
+        var soon = Outcome.of(b.lock(LockRequest.shared("t", X).timeout(Duration.ofMillis(100))));
         cluster.tick(3);
-        assertEquals(Optional.of(DatabaseError.TIMED_OUT), soon.join().refusal());
+        assertEquals(Optional.of(DatabaseError.TIMED_OUT), soon.join().rejection());
     }
 
     @Test
     void a_lock_whose_caller_has_given_up_passes_on() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<LockHandle>> cancelled = b.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<Outcome<LockHandle>> cancelled = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
         cancelled.cancel(false);
         // This one gives up before its request is in the log.
-        b.lock(LockRequest.exclusive("t", X)).completeExceptionally(new TimeoutException());
+        Outcome.of(b.lock(LockRequest.exclusive("t", X))).completeExceptionally(new TimeoutException());
         cluster.settle();
-        assertEquals(1, cluster.settled(c.locks()).orThrow().size(), "nobody waits");
+        assertEquals(1, cluster.settled(c.locks()).size(), "nobody waits");
 
         // These are granted at the moment at which their callers give up.
-        CompletableFuture<Reply<LockHandle>> late = b.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<Outcome<LockHandle>> late = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
-        var unlocked = a.unlock(grant);
-        late.complete(new Reply.Unknown<>("the caller has its own timeout"));
+        var unlocked = Outcome.of(a.unlock(grant));
+        late.complete(new Outcome.Unknown<>("the caller has its own timeout"));
         cluster.settle();
         unlocked.join().orThrow();
-        b.lock(LockRequest.exclusive("t", X)).complete(new Reply.Unknown<>("the caller has its own timeout"));
-        assertTrue(cluster.settled(c.lock(LockRequest.exclusive("t", X))).isDone());
+        Outcome.of(b.lock(LockRequest.exclusive("t", X)))
+                .complete(new Outcome.Unknown<>("the caller has its own timeout"));
+        assertTrue(cluster.settled(Outcome.of(c.lock(LockRequest.exclusive("t", X))))
+                .isDone());
     }
 
     @Test
     void locks_of_a_member_that_leaves_pass_on() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
-        CompletableFuture<Reply<LockHandle>> next = b.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<Outcome<LockHandle>> next = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
         cluster.crash(0);
         cluster.settle();
@@ -179,28 +180,28 @@ class LockTableTest {
     void who_closes_a_cycle_is_the_victim_and_told_of_whom_it_would_wait_for() {
         LockHandle x = lock(a, LockRequest.exclusive("t", X));
         LockHandle y = lock(b, LockRequest.exclusive("t", Y));
-        CompletableFuture<Reply<LockHandle>> waits =
-                a.lock(LockRequest.exclusive("t", Y).sameOwnerAs(x));
+        CompletableFuture<Outcome<LockHandle>> waits =
+                Outcome.of(a.lock(LockRequest.exclusive("t", Y).sameOwnerAs(x)));
         cluster.settle();
-        Reply<LockHandle> victim =
-                cluster.settled(b.lock(LockRequest.exclusive("t", X).sameOwnerAs(y)));
-        assertEquals(Optional.of(DatabaseError.DEADLOCK), victim.refusal());
+        Outcome<LockHandle> victim =
+                cluster.settled(Outcome.of(b.lock(LockRequest.exclusive("t", X).sameOwnerAs(y))));
+        assertEquals(Optional.of(DatabaseError.DEADLOCK), victim.rejection());
         assertTrue(victim.toString().contains("lock " + x.lock() + " of m0"), victim.toString());
         assertFalse(waits.isDone());
-        cluster.settled(b.unlock(y)).orThrow();
+        cluster.settled(b.unlock(y));
         assertTrue(waits.join().isDone());
     }
 
     @Test
     void who_has_a_shared_lock_gets_the_exclusive_one_before_those_who_wait_for_it() {
         LockHandle shared = lock(a, LockRequest.shared("t", X));
-        CompletableFuture<Reply<LockHandle>> waits = b.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<Outcome<LockHandle>> waits = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
         LockHandle exclusive = lock(a, LockRequest.exclusive("t", X).sameOwnerAs(shared));
         assertTrue(under(a, exclusive, X).isDone());
-        cluster.settled(a.unlock(shared)).orThrow();
+        cluster.settled(a.unlock(shared));
         assertFalse(waits.isDone());
-        cluster.settled(a.unlock(exclusive)).orThrow();
+        cluster.settled(a.unlock(exclusive));
         assertTrue(waits.join().isDone());
     }
 
@@ -208,12 +209,12 @@ class LockTableTest {
     void two_who_both_want_more_of_what_they_share_are_a_circle() {
         LockHandle one = lock(a, LockRequest.shared("t", X));
         LockHandle two = lock(b, LockRequest.shared("t", X));
-        CompletableFuture<Reply<LockHandle>> first =
-                a.lock(LockRequest.exclusive("t", X).sameOwnerAs(one));
-        Reply<LockHandle> second =
-                cluster.settled(b.lock(LockRequest.exclusive("t", X).sameOwnerAs(two)));
-        assertEquals(Optional.of(DatabaseError.DEADLOCK), second.refusal());
-        cluster.settled(b.unlock(two)).orThrow();
+        CompletableFuture<Outcome<LockHandle>> first =
+                Outcome.of(a.lock(LockRequest.exclusive("t", X).sameOwnerAs(one)));
+        Outcome<LockHandle> second =
+                cluster.settled(Outcome.of(b.lock(LockRequest.exclusive("t", X).sameOwnerAs(two))));
+        assertEquals(Optional.of(DatabaseError.DEADLOCK), second.rejection());
+        cluster.settled(b.unlock(two));
         assertTrue(first.join().isDone());
     }
 
@@ -225,53 +226,54 @@ class LockTableTest {
         LockHandle q = lock(c, LockRequest.exclusive("t", Y));
         LockHandle reader = lock(c, LockRequest.shared("t", X).sameOwnerAs(q));
         // b waits for X and Y; a goes before b, and waits for c's shared lock on X; c waits for a.
-        CompletableFuture<Reply<LockHandle>> w =
-                b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y)));
-        CompletableFuture<Reply<LockHandle>> r =
-                a.lock(LockRequest.exclusive("t", X).sameOwnerAs(x));
+        CompletableFuture<Outcome<LockHandle>> w =
+                Outcome.of(b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y))));
+        CompletableFuture<Outcome<LockHandle>> r =
+                Outcome.of(a.lock(LockRequest.exclusive("t", X).sameOwnerAs(x)));
         cluster.settle();
-        Reply<LockHandle> cycle = cluster.settled(
-                c.lock(LockRequest.exclusive("t", Key.of("more")).sameOwnerAs(q)));
-        assertEquals(Optional.of(DatabaseError.DEADLOCK), cycle.refusal());
-        cluster.settled(a.unlock(x)).orThrow();
-        cluster.settled(c.unlock(reader)).orThrow();
-        cluster.settled(c.unlock(q)).orThrow();
-        cluster.settled(a.unlock(more)).orThrow();
-        cluster.settled(a.unlock(own)).orThrow();
+        Outcome<LockHandle> cycle = cluster.settled(
+                Outcome.of(c.lock(LockRequest.exclusive("t", Key.of("more")).sameOwnerAs(q))));
+        assertEquals(Optional.of(DatabaseError.DEADLOCK), cycle.rejection());
+        cluster.settled(a.unlock(x));
+        cluster.settled(c.unlock(reader));
+        cluster.settled(c.unlock(q));
+        cluster.settled(a.unlock(more));
+        cluster.settled(a.unlock(own));
         assertTrue(w.isDone() && (r.isDone() || w.join().isDone()));
     }
 
     @Test
     void a_transaction_under_locks_reads_and_writes_what_nobody_else_does_meanwhile() {
-        cluster.settled(a.put("t", X, new byte[] {1})).orThrow();
-        var done = a.transact(LockRequest.exclusive("t", X), session -> {
+        cluster.settled(a.put("t", X, new byte[] {1}));
+        var done = Outcome.of(a.transact(LockRequest.exclusive("t", X), session -> {
             byte[] next = {(byte) (session.get("t", X).orElseThrow().value().get() + 1)};
             session.put("t", X, next);
             return next[0];
-        });
-        var other = b.transact(LockRequest.exclusive("t", X), session -> {
+        }));
+        var other = Outcome.of(b.transact(LockRequest.exclusive("t", X), session -> {
             Row row = session.get("t", X).orElseThrow();
             session.put("t", X, new byte[] {(byte) (row.value().get() * 10)});
             return row.value().get();
-        });
+        }));
         assertEquals((byte) 2, cluster.settled(done).orThrow());
         assertEquals((byte) 2, cluster.settled(other).orThrow());
         assertEquals((byte) 20, c.get("t", X).orElseThrow().value().get());
-        var outside = cluster.settled(a.transact(LockRequest.shared("t", X), session -> session.get("t", Y)));
-        assertEquals(Optional.of(DatabaseError.BODY_FAILED), outside.refusal());
-        assertEquals(List.of(), cluster.settled(a.locks()).orThrow(), "locks are left");
+        var outside =
+                cluster.settled(Outcome.of(a.transact(LockRequest.shared("t", X), session -> session.get("t", Y))));
+        assertEquals(Optional.of(DatabaseError.BODY_FAILED), outside.rejection());
+        assertEquals(List.of(), cluster.settled(a.locks()), "locks are left");
     }
 
     @Test
     void a_transaction_that_a_busy_group_rejects_does_not_keep_its_locks() {
         cluster.settle();
-        var rejected = a.transact(LockRequest.exclusive("t", X), session -> {
+        var rejected = Outcome.of(a.transact(LockRequest.exclusive("t", X), session -> {
             session.put("t", X, new byte[1]);
             cluster.nodes.get(0).rejects = true;
             return 0;
-        });
-        var next = b.lock(LockRequest.exclusive("t", X));
-        Reply.Rejected<?> no = assertInstanceOf(Reply.Rejected.class, cluster.settled(rejected));
+        }));
+        var next = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
+        Outcome.NotExecuted<?> no = assertInstanceOf(Outcome.NotExecuted.class, cluster.settled(rejected));
         assertEquals(Outcome.Reason.BUSY, no.reason());
         cluster.tick(1);
         assertFalse(next.isDone());
@@ -282,54 +284,54 @@ class LockTableTest {
 
     @Test
     void a_body_that_runs_out_of_memory_is_refused_and_lets_go() {
-        var failed = a.transact(LockRequest.exclusive("t", X), session -> {
+        var failed = Outcome.of(a.transact(LockRequest.exclusive("t", X), session -> {
             throw new OutOfMemoryError("of the test");
-        });
+        }));
         assertEquals(
-                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(failed).refusal());
-        assertEquals(List.of(), cluster.settled(a.locks()).orThrow(), "locks are left");
+                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(failed).rejection());
+        assertEquals(List.of(), cluster.settled(a.locks()), "locks are left");
     }
 
     @Test
     void who_has_thousands_in_his_way_is_told_of_the_first() {
         var refused = Responses.refused(DatabaseError.LOCKED, "lock 1 of m0, ".repeat(10_000));
-        Reply<LockHandle> told = ResponseCodec.granted(new Outcome.Acknowledged(new Receipt(1, 1), refused));
-        assertEquals(Optional.of(DatabaseError.LOCKED), told.refusal());
+        Outcome<LockHandle> told = ResponseCodec.granted(new Outcome.Done<>(new Receipt(1, 1), refused));
+        assertEquals(Optional.of(DatabaseError.LOCKED), told.rejection());
     }
 
     @Test
     void a_joiner_knows_who_holds_and_who_waits() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofSeconds(1)));
-        CompletableFuture<Reply<LockHandle>> next = b.lock(LockRequest.exclusive("t", KeyRange.all()));
+        CompletableFuture<Outcome<LockHandle>> next = Outcome.of(b.lock(LockRequest.exclusive("t", KeyRange.all())));
         cluster.settle();
         cluster.join();
         Database joiner = cluster.at(3);
-        List<LockInfo> locks = cluster.settled(joiner.locks()).orThrow();
+        List<LockInfo> locks = cluster.settled(joiner.locks());
         assertEquals(Optional.of(grant.token()), locks.get(0).token());
         assertEquals(List.of(grant.lock()), locks.get(1).waitsFor());
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),
-                cluster.settled(joiner.put("t", X, new byte[1])).refusal());
+                cluster.settled(Outcome.of(joiner.put("t", X, new byte[1]))).rejection());
         cluster.tick(11);
         assertTrue(next.join().isDone());
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),
-                cluster.settled(joiner.drop("t")).refusal());
+                cluster.settled(Outcome.of(joiner.drop("t"))).rejection());
     }
 
     /** Requests of all kinds come and go: some are given up, some time out, members leave with theirs. */
     @RepeatedTest(20)
     void nobody_waits_for_nothing(RepetitionInfo seed) {
         SeededRandom random = new SeededRandom(seed.getCurrentRepetition());
-        List<CompletableFuture<Reply<LockHandle>>> asked = new ArrayList<>();
+        List<CompletableFuture<Outcome<LockHandle>>> asked = new ArrayList<>();
         for (int step = 0; step < 1_500; step++) {
             Database at = cluster.at(random.below(cluster.nodes.size()));
             int what = random.below(100);
             if (what < 50 || asked.isEmpty()) {
                 List<LockHandle> held = granted(asked);
                 LockRequest request = anyRequest(random);
-                asked.add(at.lock(
-                        held.isEmpty() || random.chance(0.7) ? request : request.sameOwnerAs(random.pick(held))));
+                asked.add(Outcome.of(at.lock(
+                        held.isEmpty() || random.chance(0.7) ? request : request.sameOwnerAs(random.pick(held)))));
             } else if (what < 70) {
                 asked.remove(random.below(asked.size())).cancel(false);
             } else if (what < 95) {
@@ -349,7 +351,7 @@ class LockTableTest {
         }
     }
 
-    private static List<LockHandle> granted(List<CompletableFuture<Reply<LockHandle>>> asked) {
+    private static List<LockHandle> granted(List<CompletableFuture<Outcome<LockHandle>>> asked) {
         return asked.stream()
                 .filter(each -> each.isDone() && each.join().isDone())
                 .map(each -> each.join().orThrow())
@@ -404,13 +406,13 @@ class LockTableTest {
     }
 
     private LockHandle lock(Database at, LockRequest request) {
-        return cluster.settled(at.lock(request)).orThrow();
+        return cluster.settled(at.lock(request));
     }
 
-    private Reply<?> under(Database at, LockHandle grant, Key key) {
-        return cluster.settled(at.submit(Transaction.builder()
+    private Outcome<?> under(Database at, LockHandle grant, Key key) {
+        return cluster.settled(Outcome.of(at.submit(Transaction.builder()
                 .put("t", key, new byte[] {7})
                 .withLock(grant)
-                .build()));
+                .build())));
     }
 }

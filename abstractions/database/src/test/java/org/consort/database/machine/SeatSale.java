@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.Key;
@@ -22,13 +21,13 @@ record SeatSale(Database database) {
     static final String SEATS = "seats";
     static final String MONEY = "money";
 
-    /** Creates the tables. A table that exists stays as it is, and its request is refused with TABLE_EXISTS. */
+    /** Creates the tables. Fails with TABLE_EXISTS if one exists already; that one stays as it is. */
     CompletableFuture<Void> createTables() {
         return CompletableFuture.allOf(database.create(SEATS), database.create(MONEY));
     }
 
     /** One log entry: all of it happens, or nothing. */
-    CompletableFuture<Reply<CommitResult>> sell(String seat, String buyer, long price) {
+    CompletableFuture<CommitResult> sell(String seat, String buyer, long price) {
         return database.submit(Transaction.builder()
                 .ifAbsent(SEATS, Key.of(seat))
                 .add(MONEY, Key.of(buyer), -price, 0)
@@ -38,7 +37,7 @@ record SeatSale(Database database) {
     }
 
     /** Reads before it decides what to write; starts again if somebody else was faster. */
-    CompletableFuture<Reply<Optional<Key>>> sellAny(String row, String buyer) {
+    CompletableFuture<Optional<Key>> sellAny(String row, String buyer) {
         return database.transact(session -> {
             for (int number = 1; number <= 20; number++) {
                 Key seat = Key.of(row + number);
@@ -52,11 +51,11 @@ record SeatSale(Database database) {
     }
 
     /** Reserves a row of seats for a while. If this member pauses for too long, its grant is refused everywhere. */
-    CompletableFuture<Reply<LockHandle>> reserve(String row) {
+    CompletableFuture<LockHandle> reserve(String row) {
         return database.lock(LockRequest.exclusive(SEATS, KeyRange.prefix(row)).lease(Duration.ofSeconds(30)));
     }
 
-    CompletableFuture<Reply<CommitResult>> sellReserved(LockHandle grant, String seat, String buyer) {
+    CompletableFuture<CommitResult> sellReserved(LockHandle grant, String seat, String buyer) {
         return database.submit(Transaction.builder()
                 .put(SEATS, Key.of(seat), bytes(buyer))
                 .withLock(grant)

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
@@ -38,7 +38,7 @@ class TablesTest {
 
     @BeforeEach
     void makeTable() {
-        cluster.settled(a.create("t")).orThrow();
+        cluster.settled(a.create("t"));
     }
 
     @Test
@@ -53,25 +53,25 @@ class TablesTest {
 
     @Test
     void a_table_that_is_not_there_is_refused_with_the_nearest_name() {
-        cluster.settled(a.create("accounts")).orThrow();
-        Reply<Long> reply = cluster.settled(a.put("acounts", Key.of("k"), new byte[1]));
-        assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.refusal());
+        cluster.settled(a.create("accounts"));
+        Outcome<Long> reply = cluster.settled(Outcome.of(a.put("acounts", Key.of("k"), new byte[1])));
+        assertEquals(Optional.of(DatabaseError.NO_SUCH_TABLE), reply.rejection());
         assertTrue(reply.toString().contains("'accounts"), reply.toString());
         assertEquals(
                 Optional.of(DatabaseError.TABLE_EXISTS),
-                cluster.settled(b.create("t")).refusal());
+                cluster.settled(Outcome.of(b.create("t"))).rejection());
     }
 
     @Test
     void compare_and_put_writes_only_what_it_has_seen() {
-        assertTrue(cluster.settled(a.putIfRevision("t", Key.of("k"), 0, bytes("1")))
+        assertTrue(cluster.settled(Outcome.of(a.putIfRevision("t", Key.of("k"), 0, bytes("1"))))
                 .isDone());
         long revision = a.get("t", Key.of("k")).orElseThrow().revision();
         assertEquals(
                 Optional.of(DatabaseError.CONFLICT),
-                cluster.settled(b.putIfRevision("t", Key.of("k"), 0, bytes("2")))
-                        .refusal());
-        assertTrue(cluster.settled(b.putIfRevision("t", Key.of("k"), revision, bytes("3")))
+                cluster.settled(Outcome.of(b.putIfRevision("t", Key.of("k"), 0, bytes("2"))))
+                        .rejection());
+        assertTrue(cluster.settled(Outcome.of(b.putIfRevision("t", Key.of("k"), revision, bytes("3"))))
                 .isDone());
         assertEquals("3", a.get("t", Key.of("k")).orElseThrow().text());
     }
@@ -79,8 +79,8 @@ class TablesTest {
     @Test
     void a_row_that_was_deleted_and_forgotten_can_be_made_again() {
         put("k", "old");
-        cluster.settled(a.delete("t", Key.of("k"))).orThrow();
-        cluster.settled(a.compact(a.revision())).orThrow();
+        cluster.settled(a.delete("t", Key.of("k")));
+        cluster.settled(a.compact(a.revision()));
         assertEquals(0, scanned());
         put("k", "new");
         assertEquals("new", b.get("t", Key.of("k")).orElseThrow().text());
@@ -90,9 +90,9 @@ class TablesTest {
     @Test
     void a_table_that_is_made_again_has_no_row_of_the_one_before() {
         put("k", "old");
-        cluster.settled(a.drop("t")).orThrow();
-        cluster.settled(a.create("t")).orThrow();
-        cluster.settled(a.putIfRevision("t", Key.of("k"), 0, bytes("new"))).orThrow();
+        cluster.settled(a.drop("t"));
+        cluster.settled(a.create("t"));
+        cluster.settled(a.putIfRevision("t", Key.of("k"), 0, bytes("new")));
         assertEquals("new", b.get("t", Key.of("k")).orElseThrow().text());
         assertEquals(1, scanned());
     }
@@ -105,12 +105,13 @@ class TablesTest {
 
     @Test
     void what_is_too_large_or_no_name_is_said_at_once() {
-        assertThrows(IllegalArgumentException.class, () -> a.put("t", Key.of("k"), new byte[(1 << 20) + 1]));
-        assertThrows(IllegalArgumentException.class, () -> a.put("t", Key.FIRST, new byte[1]));
-        assertThrows(IllegalArgumentException.class, () -> a.put("no name", Key.of("k"), new byte[1]));
+        assertThrows(
+                IllegalArgumentException.class, () -> Outcome.of(a.put("t", Key.of("k"), new byte[(1 << 20) + 1])));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(a.put("t", Key.FIRST, new byte[1])));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(a.put("no name", Key.of("k"), new byte[1])));
         assertThrows(IllegalArgumentException.class, () -> Key.of(new byte[1025]));
         assertThrows(IllegalArgumentException.class, () -> KeyRange.of("b", "a"));
-        assertThrows(IllegalArgumentException.class, () -> a.create("u", 0));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(a.create("u", 0)));
     }
 
     @Test
@@ -127,46 +128,47 @@ class TablesTest {
     @Test
     void rows_that_a_node_has_no_memory_for_are_refused_and_others_can_be_changed_and_deleted() {
         byte[] value = new byte[Transaction.VALUE_BYTES];
-        cluster.settled(a.create("u")).orThrow();
+        cluster.settled(a.create("u"));
         int rows = (int) (Cluster.HEAP_BYTES / (value.length + Limits.ROW_HEAP_BYTES + Long.BYTES));
         for (long i = 0; i < rows; i++) {
-            cluster.settled(a.put(i % 2 == 0 ? "t" : "u", Key.of(i), value)).orThrow();
+            cluster.settled(a.put(i % 2 == 0 ? "t" : "u", Key.of(i), value));
         }
         Key next = Key.of((long) rows);
-        Reply<Long> full = cluster.settled(b.put("t", next, value));
-        assertEquals(Optional.of(DatabaseError.QUOTA), full.refusal());
+        Outcome<Long> full = cluster.settled(Outcome.of(b.put("t", next, value)));
+        assertEquals(Optional.of(DatabaseError.QUOTA), full.rejection());
         assertTrue(full.toString().contains("database.limit.bytes"), full.toString());
         assertEquals(
                 Optional.of(DatabaseError.QUOTA),
-                cluster.settled(b.putIfRevision("t", next, 0, value)).refusal());
+                cluster.settled(Outcome.of(b.putIfRevision("t", next, 0, value)))
+                        .rejection());
         Transaction more = Transaction.builder().put("u", next, value).build();
         assertEquals(
                 Optional.of(DatabaseError.QUOTA),
-                cluster.settled(b.submit(more)).refusal());
+                cluster.settled(Outcome.of(b.submit(more))).rejection());
 
-        cluster.settled(b.put("t", Key.of(0L), value)).orThrow();
+        cluster.settled(b.put("t", Key.of(0L), value));
         Transaction instead = Transaction.builder()
                 .delete("t", Key.of(0L))
                 .put("u", next, value)
                 .build();
-        cluster.settled(b.submit(instead)).orThrow();
-        cluster.settled(b.delete("u", next)).orThrow();
-        cluster.settled(b.put("t", next, value)).orThrow();
-        cluster.settled(b.drop("u")).orThrow();
-        cluster.settled(b.put("t", Key.of(1L), value)).orThrow();
+        cluster.settled(b.submit(instead));
+        cluster.settled(b.delete("u", next));
+        cluster.settled(b.put("t", next, value));
+        cluster.settled(b.drop("u"));
+        cluster.settled(b.put("t", Key.of(1L), value));
     }
 
     @Test
     void transactions_that_disturb_each_other_wait_for_their_turn() {
-        List<CompletableFuture<Reply<Integer>>> all = new ArrayList<>();
+        List<CompletableFuture<Outcome<Integer>>> all = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
-            all.add(cluster.at(i % 3).transact(session -> {
+            all.add(Outcome.of(cluster.at(i % 3).transact(session -> {
                 int count = session.get("t", Key.of("n"))
                         .map(row -> Integer.parseInt(row.text()))
                         .orElse(0);
                 session.put("t", Key.of("n"), bytes(String.valueOf(count + 1)));
                 return count;
-            }));
+            })));
         }
         cluster.settle();
 
@@ -174,8 +176,8 @@ class TablesTest {
         assertEquals("60", a.get("t", Key.of("n")).orElseThrow().text());
         // Each has run once or twice.
         assertTrue(retries() <= 60, retries() + " retries");
-        assertEquals(List.of(), cluster.settled(a.locks()).orThrow());
-        cluster.settled(a.drop("t")).orThrow();
+        assertEquals(List.of(), cluster.settled(a.locks()));
+        cluster.settled(a.drop("t"));
     }
 
     private long retries() {
@@ -190,13 +192,13 @@ class TablesTest {
     void a_limited_scan_has_read_only_what_it_returned() {
         put("job1", "x");
         put("job2", "x");
-        var taken = a.transact(session -> {
+        var taken = Outcome.of(a.transact(session -> {
             Row first = session.scan("t", KeyRange.all(), 1).get(0);
             session.delete("t", first.key());
             // Another member appends a row before this is committed.
             var unused = b.put("t", Key.of("job3"), bytes("x"));
             return first.key();
-        });
+        }));
 
         assertEquals(Key.of("job1"), cluster.settled(taken).orThrow());
         assertEquals(0, retries());
@@ -206,13 +208,11 @@ class TablesTest {
     @Test
     void adding_to_a_number_keeps_its_time_to_live() {
         cluster.settled(a.submit(Transaction.builder()
-                        .put("t", Key.of("n"), new byte[8], Duration.ofMillis(500))
-                        .add("t", Key.of("n"), 1, 0)
-                        .build()))
-                .orThrow();
-        cluster.settled(a.submit(
-                        Transaction.builder().add("t", Key.of("n"), 1, 0).build()))
-                .orThrow();
+                .put("t", Key.of("n"), new byte[8], Duration.ofMillis(500))
+                .add("t", Key.of("n"), 1, 0)
+                .build()));
+        cluster.settled(
+                a.submit(Transaction.builder().add("t", Key.of("n"), 1, 0).build()));
         assertEquals(1, scanned());
         cluster.tick(7);
         assertEquals(0, scanned());
@@ -225,7 +225,7 @@ class TablesTest {
         try (DatabaseSnapshot reading = a.snapshot()) {
             put("a", "2");
             put("c", "2");
-            cluster.settled(a.delete("t", Key.of("b"))).orThrow();
+            cluster.settled(a.delete("t", Key.of("b")));
             assertEquals(before, reading.revision());
             assertEquals(
                     List.of("1", "1"),
@@ -248,39 +248,37 @@ class TablesTest {
         long old = put("a", "1");
         DatabaseSnapshot pinned = a.snapshotAt(old);
         long next = put("a", "2");
-        cluster.settled(a.compact(next)).orThrow();
+        cluster.settled(a.compact(next));
         assertEquals("1", pinned.get("t", Key.of("a")).orElseThrow().text());
-        ReplyException why = assertThrows(ReplyException.class, () -> a.snapshotAt(old));
-        assertEquals(Optional.of(DatabaseError.COMPACTED), why.refusal());
+        ConsortException why = assertThrows(ConsortException.class, () -> a.snapshotAt(old));
+        assertEquals(Optional.of(DatabaseError.COMPACTED), why.outcome().rejection());
         pinned.close();
         assertThrows(IllegalStateException.class, () -> pinned.get("t", Key.of("a")));
-        assertThrows(ReplyException.class, () -> a.snapshotAt(next + 1000));
+        assertThrows(ConsortException.class, () -> a.snapshotAt(next + 1000));
     }
 
     @Test
     void a_transaction_does_all_or_nothing() {
         cluster.settled(a.submit(Transaction.builder()
-                        .add("t", Key.of("x"), 100)
-                        .add("t", Key.of("y"), 5)
-                        .build()))
-                .orThrow();
+                .add("t", Key.of("x"), 100)
+                .add("t", Key.of("y"), 5)
+                .build()));
         Transaction transfer = Transaction.builder()
                 .add("t", Key.of("x"), 10)
                 .add("t", Key.of("y"), -10, 0)
                 .build();
         assertEquals(
                 Optional.of(DatabaseError.CONFLICT),
-                cluster.settled(b.submit(transfer)).refusal());
+                cluster.settled(Outcome.of(b.submit(transfer))).rejection());
         assertEquals(100, b.get("t", Key.of("x")).orElseThrow().number());
 
         CommitResult done = cluster.settled(b.submit(Transaction.builder()
-                        .ifAbsent("t", Key.of("z"))
-                        .add("t", Key.of("x"), -10, 0)
-                        .add("t", Key.of("y"), 10)
-                        .delete("t", KeyRange.only(Key.of("x")))
-                        .get("t", Key.of("x"))
-                        .build()))
-                .orThrow();
+                .ifAbsent("t", Key.of("z"))
+                .add("t", Key.of("x"), -10, 0)
+                .add("t", Key.of("y"), 10)
+                .delete("t", KeyRange.only(Key.of("x")))
+                .get("t", Key.of("x"))
+                .build()));
         assertEquals(90, done.rows().get(0).orElseThrow().number());
         assertEquals(15, done.rows().get(1).orElseThrow().number());
         assertEquals(done.revision(), done.rows().get(1).orElseThrow().revision());
@@ -295,18 +293,18 @@ class TablesTest {
                 .ifUnchanged("t", KeyRange.of("a", "c"), before)
                 .put("t", Key.of("sum"), bytes("1"))
                 .build();
-        assertTrue(cluster.settled(a.submit(check)).isDone());
+        assertTrue(cluster.settled(Outcome.of(a.submit(check))).isDone());
         put("b", "1");
         assertEquals(
                 Optional.of(DatabaseError.CONFLICT),
-                cluster.settled(a.submit(check)).refusal());
+                cluster.settled(Outcome.of(a.submit(check))).rejection());
     }
 
     @Test
     void an_optimistic_transaction_begins_again_when_others_were_faster() {
         put("n", "0");
         int[] runs = {0};
-        var first = a.transact(session -> {
+        var first = Outcome.of(a.transact(session -> {
             if (runs[0]++ == 0) {
                 // Between its read and its commit.
                 b.put("t", Key.of("n"), bytes("10"));
@@ -314,7 +312,7 @@ class TablesTest {
             int n = Integer.parseInt(session.get("t", Key.of("n")).orElseThrow().text());
             session.put("t", Key.of("n"), bytes(String.valueOf(n + 1)));
             return n;
-        });
+        }));
         assertEquals(10, cluster.settled(first).orThrow());
         assertEquals(2, runs[0]);
         assertEquals("11", b.get("t", Key.of("n")).orElseThrow().text());
@@ -324,41 +322,40 @@ class TablesTest {
     void a_session_reads_what_it_has_written_and_nobody_else_does_before_it_commits() {
         put("a", "1");
         put("b", "1");
-        var done = a.transact(session -> {
+        var done = Outcome.of(a.transact(session -> {
             session.put("t", Key.of("c"), bytes("2"));
             session.delete("t", Key.of("a"));
             assertEquals(Optional.empty(), b.get("t", Key.of("c")));
             return session.scan("t", KeyRange.all(), 10).stream().map(Row::key).toList();
-        });
+        }));
         assertEquals(List.of(Key.of("b"), Key.of("c")), cluster.settled(done).orThrow());
-        var thrown = a.<Integer>transact(session -> {
+        var thrown = Outcome.of(a.<Integer>transact(session -> {
             session.put("t", Key.of("d"), bytes("2"));
             throw new IllegalStateException("planted");
-        });
+        }));
         assertEquals(
-                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(thrown).refusal());
+                Optional.of(DatabaseError.BODY_FAILED), cluster.settled(thrown).rejection());
         assertEquals(Optional.empty(), a.get("t", Key.of("d")));
     }
 
     @Test
     void a_quota_refuses_what_does_not_fit_and_clears_by_itself() {
-        cluster.settled(a.create("small", 400)).orThrow();
+        cluster.settled(a.create("small", 400));
         for (int i = 0; i < 3; i++) {
-            cluster.settled(a.put("small", Key.of("k" + i), new byte[50])).orThrow();
+            cluster.settled(a.put("small", Key.of("k" + i), new byte[50]));
         }
-        Reply<Long> full = cluster.settled(a.put("small", Key.of("k3"), new byte[50]));
-        assertEquals(Optional.of(DatabaseError.QUOTA), full.refusal());
-        cluster.settled(a.delete("small", Key.of("k0"))).orThrow();
-        cluster.settled(a.put("small", Key.of("k3"), new byte[50])).orThrow();
+        Outcome<Long> full = cluster.settled(Outcome.of(a.put("small", Key.of("k3"), new byte[50])));
+        assertEquals(Optional.of(DatabaseError.QUOTA), full.rejection());
+        cluster.settled(a.delete("small", Key.of("k0")));
+        cluster.settled(a.put("small", Key.of("k3"), new byte[50]));
         assertEquals(3, a.tables().get("small").rows());
     }
 
     @Test
     void a_row_expires_in_the_time_of_the_log_and_not_before() {
         cluster.settled(a.submit(Transaction.builder()
-                        .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
-                        .build()))
-                .orThrow();
+                .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
+                .build()));
         cluster.tick(3);
         assertTrue(a.get("t", Key.of("k")).isPresent(), "expired too soon");
         cluster.tick(1);
@@ -375,9 +372,8 @@ class TablesTest {
     @Test
     void the_time_of_the_log_goes_on_when_its_oldest_member_dies() {
         cluster.settled(a.submit(Transaction.builder()
-                        .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
-                        .build()))
-                .orThrow();
+                .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
+                .build()));
         cluster.tick(2);
         cluster.crash(0);
         cluster.tick(2);
@@ -391,7 +387,7 @@ class TablesTest {
         put("k1", "1");
         put("other", "1");
         put("k2", "1");
-        cluster.settled(a.delete("t", Key.of("k1"))).orThrow();
+        cluster.settled(a.delete("t", Key.of("k1")));
         assertEquals(List.of("PUT k1", "PUT k2", "DELETED k1"), heard.all);
         Heard later = new Heard();
         b.watch(Watch.from(1, "t", KeyRange.prefix("k")), later);
@@ -408,7 +404,7 @@ class TablesTest {
     @Test
     void a_watch_says_what_was_compacted_before_it_heard_of_it() {
         put("k1", "1");
-        cluster.settled(a.compact(a.revision())).orThrow();
+        cluster.settled(a.compact(a.revision()));
         put("k2", "1");
         Heard heard = new Heard();
         b.watch(Watch.from(1, "t", KeyRange.all()), heard);
@@ -421,10 +417,9 @@ class TablesTest {
         long first = put("k1", "1");
         put("k1", "2");
         cluster.settled(a.submit(Transaction.builder()
-                        .put("t", Key.of("e"), bytes("v"), Duration.ofMillis(250))
-                        .put("t", Key.of("f"), bytes("v"))
-                        .build()))
-                .orThrow();
+                .put("t", Key.of("e"), bytes("v"), Duration.ofMillis(250))
+                .put("t", Key.of("f"), bytes("v"))
+                .build()));
         cluster.join();
         Database joiner = cluster.at(3);
         cluster.settle();
@@ -469,7 +464,7 @@ class TablesTest {
     }
 
     private long put(String key, String value) {
-        return cluster.settled(a.put("t", Key.of(key), bytes(value))).orThrow();
+        return cluster.settled(a.put("t", Key.of(key), bytes(value)));
     }
 
     private static byte[] bytes(String text) {

@@ -10,8 +10,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
@@ -34,9 +34,9 @@ class WriteHistoryTest {
 
     @BeforeEach
     void make_a_row_with_some_versions() {
-        cluster.settled(database.create("t")).orThrow();
+        cluster.settled(database.create("t"));
         for (byte i = 0; i < 5; i++) {
-            cluster.settled(database.put("t", Key.of(KEY), new byte[] {i})).orThrow();
+            cluster.settled(database.put("t", Key.of(KEY), new byte[] {i}));
         }
     }
 
@@ -88,8 +88,8 @@ class WriteHistoryTest {
         registry.makeRoom(taken, 8 * taken);
         assertTrue(database.get("t", Key.of(KEY)).isPresent());
         registry.makeRoom(taken + 4, 8 * taken);
-        ReplyException thrown = assertThrows(ReplyException.class, () -> database.get("t", Key.of(KEY)));
-        assertEquals(Reply.Rejected.class, thrown.reply().getClass());
+        ConsortException thrown = assertThrows(ConsortException.class, () -> database.get("t", Key.of(KEY)));
+        assertEquals(Outcome.NotExecuted.class, thrown.outcome().getClass());
         assertEquals(revision, database.revision());
         assertEquals(1, requireNonNull(database.tables().get("t")).rows());
     }

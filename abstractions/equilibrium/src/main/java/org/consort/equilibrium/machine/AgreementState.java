@@ -1,5 +1,6 @@
 package org.consort.equilibrium.machine;
 
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.consort.MemberId;
@@ -198,7 +199,7 @@ final class AgreementState {
         exchange.say(out);
         gossip.say(out.buffer(), outcome -> {
             isSaying = false;
-            isUnsaid |= outcome instanceof Outcome.Rejected;
+            isUnsaid |= outcome instanceof Outcome.NotExecuted;
             if (isUnsaid) {
                 soon();
             }
@@ -224,8 +225,8 @@ final class AgreementState {
 
     /** Submits an entry. If it is rejected, a later turn submits a report or a retraction, whichever is right then. */
     private void order(java.nio.ByteBuffer entry) {
-        Consumer<Outcome> then = outcome -> {
-            if (outcome instanceof Outcome.Rejected) {
+        Consumer<Outcome<ByteBuffer>> then = outcome -> {
+            if (outcome instanceof Outcome.NotExecuted) {
                 reported = Optional.empty();
                 isToRetract = true;
                 soon();

@@ -14,8 +14,7 @@ import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.Registration;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.RejectedException;
 import org.consort.equilibrium.AgreementInfo;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.AgreementStatus;
@@ -27,6 +26,8 @@ import org.consort.equilibrium.MoveFunction;
 import org.consort.equilibrium.SettledListener;
 import org.consort.models.DeclinedException;
 import org.consort.models.Names;
+import org.consort.spi.ValueFuture;
+import org.consort.spi.model.Model;
 import org.jspecify.annotations.Nullable;
 
 /** The API object that users call. Any thread; it stays valid when the member rejoins under a new incarnation. */
@@ -43,8 +44,8 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> open(String name, AgreementKind<?> kind) {
-        return submit(RequestCodec.open(Names.check("name", name), check(kind)), ResponseCodec::number);
+    public CompletableFuture<Long> open(String name, AgreementKind<?> kind) {
+        return ValueFuture.of(submit(RequestCodec.open(Names.check("name", name), check(kind)), ResponseCodec::number));
     }
 
     private static <K extends AgreementKind<?>> K check(K kind) {
@@ -56,8 +57,8 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> drop(String name) {
-        return submit(RequestCodec.drop(Names.check("name", name)), ResponseCodec::index);
+    public CompletableFuture<Long> drop(String name) {
+        return ValueFuture.of(submit(RequestCodec.drop(Names.check("name", name)), ResponseCodec::index));
     }
 
     @Override
@@ -146,14 +147,14 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    public <T> CompletableFuture<Reply<T>> freeze(String name, AgreementKind<T> kind) {
+    public <T> CompletableFuture<T> freeze(String name, AgreementKind<T> kind) {
         Names.check("name", name);
         Optional<EquilibriumStateMachine> at = registry.serving();
-        return at.isEmpty() ? notYet() : at.get().ask(() -> freeze(at.get(), name, kind));
+        return ValueFuture.of(at.isEmpty() ? notYet() : at.get().ask(() -> freeze(at.get(), name, kind)));
     }
 
     /** Runs on the group's thread, after the proposals that were made here before: the frozen value must include them. */
-    private <T> CompletableFuture<Reply<T>> freeze(
+    private <T> CompletableFuture<Outcome<T>> freeze(
             EquilibriumStateMachine machine, String name, AgreementKind<T> kind) {
         try {
             AgreementState agreement = machine.agreementState(name, kind);
@@ -163,8 +164,8 @@ final class EquilibriumApi implements Equilibrium {
                     .submit(RequestCodec.freeze(agreement.log().id()), Delivery.ATOMIC)
                     .thenApply(outcome -> ResponseCodec.value(outcome, kind));
         } catch (DeclinedException declined) {
-            Reply<T> refused = new Reply.Refused<>(declined.reason(), declined.detail());
-            CompletableFuture<Reply<T>> reply = machine.context().future();
+            Outcome<T> refused = new Outcome.Rejected<>(declined.reason(), declined.detail());
+            CompletableFuture<Outcome<T>> reply = machine.context().future();
             machine.context().complete(() -> reply.complete(refused));
             return reply;
         }
@@ -201,7 +202,8 @@ final class EquilibriumApi implements Equilibrium {
         return all;
     }
 
-    private CompletableFuture<Reply<Long>> submit(ByteBuffer entry, Function<Outcome, Reply<Long>> reply) {
+    private CompletableFuture<Outcome<Long>> submit(
+            ByteBuffer entry, Function<Outcome<ByteBuffer>, Outcome<Long>> reply) {
         Optional<EquilibriumStateMachine> at = registry.serving();
         return at.isEmpty()
                 ? notYet()
@@ -209,13 +211,8 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     /** The reply before this node has joined for the first time. Machines of past incarnations reject requests themselves. */
-    private <T> CompletableFuture<Reply<T>> notYet() {
-        return CompletableFuture.completedFuture(outside());
-    }
-
-    private <T> Reply<T> outside() {
-        return new Reply.Rejected<>(
-                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail());
+    private <T> CompletableFuture<Outcome<T>> notYet() {
+        return CompletableFuture.completedFuture(Model.notJoined(group));
     }
 
     private EquilibriumState state() {
@@ -224,7 +221,8 @@ final class EquilibriumApi implements Equilibrium {
 
     private AgreementState agreementState(String name, AgreementKind<?> kind) {
         Names.check("name", name);
-        EquilibriumStateMachine machine = registry.serving().orElseThrow(() -> new ReplyException(outside()));
+        EquilibriumStateMachine machine =
+                registry.serving().orElseThrow(() -> Model.notJoined(group).exception());
         return orThrow(() -> machine.agreementState(name, kind));
     }
 
@@ -232,7 +230,7 @@ final class EquilibriumApi implements Equilibrium {
         try {
             return question.get();
         } catch (DeclinedException declined) {
-            throw new ReplyException(new Reply.Refused<>(declined.reason(), declined.detail()));
+            throw new RejectedException(declined.reason(), declined.detail());
         }
     }
 }

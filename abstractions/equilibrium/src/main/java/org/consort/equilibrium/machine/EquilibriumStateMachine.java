@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.View;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementKind;
@@ -56,10 +55,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
      *
      * @return completes even if this machine stops first
      */
-    <T> CompletableFuture<Reply<T>> ask(Supplier<CompletableFuture<Reply<T>>> question) {
-        CompletableFuture<Reply<T>> answer = context().future();
+    <T> CompletableFuture<Outcome<T>> ask(Supplier<CompletableFuture<Outcome<T>>> question) {
+        CompletableFuture<Outcome<T>> answer = context().future();
         Runnable over = () -> answer.complete(
-                new Reply.Rejected<>(Outcome.Reason.NOT_A_MEMBER, "this node is no longer in the group"));
+                new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "this node is no longer in the group"));
         askers.add(over);
         context().execute(() -> {
             if (askers.remove(over)) {

@@ -11,10 +11,10 @@ import org.consort.View;
 interface GossipContext {
 
     /** Sends a message to all members. Any of them may miss it. */
-    void say(ByteBuffer message, Consumer<Outcome> then);
+    void say(ByteBuffer message, Consumer<Outcome<ByteBuffer>> then);
 
     /** Submits an entry to the log. */
-    void order(ByteBuffer entry, Consumer<Outcome> then);
+    void order(ByteBuffer entry, Consumer<Outcome<ByteBuffer>> then);
 
     /** Runs a task after this many gaps. Replaces the time for which the task was scheduled before. */
     void call(Runnable task, int gaps);

@@ -51,18 +51,18 @@ final class HostLink implements GossipContext {
     }
 
     @Override
-    public void say(ByteBuffer message, Consumer<Outcome> then) {
+    public void say(ByteBuffer message, Consumer<Outcome<ByteBuffer>> then) {
         counters.said.increment();
         submit(message, Delivery.BEST_EFFORT, then);
     }
 
     @Override
-    public void order(ByteBuffer entry, Consumer<Outcome> then) {
+    public void order(ByteBuffer entry, Consumer<Outcome<ByteBuffer>> then) {
         counters.reported.increment();
         submit(entry, Delivery.ATOMIC, then);
     }
 
-    private void submit(ByteBuffer payload, Delivery level, Consumer<Outcome> then) {
+    private void submit(ByteBuffer payload, Delivery level, Consumer<Outcome<ByteBuffer>> then) {
         var unused = context.submit(payload, level).thenAccept(outcome -> context.execute(() -> then.accept(outcome)));
     }
 

@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.models.Responses;
@@ -29,34 +28,30 @@ final class ResponseCodec {
     }
 
     /** The reply with the number in the response. */
-    static Reply<Long> number(Outcome outcome) {
+    static Outcome<Long> number(Outcome<ByteBuffer> outcome) {
         return reply(outcome, (receipt, in) -> in.getLong());
     }
 
     /** The reply with the index of the entry. */
-    static Reply<Long> index(Outcome outcome) {
+    static Outcome<Long> index(Outcome<ByteBuffer> outcome) {
         return reply(outcome, (receipt, in) -> receipt.index());
     }
 
     /** The reply with the value of an agreement of this kind. */
     @SuppressWarnings("unchecked")
-    static <T> Reply<T> value(Outcome outcome, AgreementKind<T> kind) {
+    static <T> Outcome<T> value(Outcome<ByteBuffer> outcome, AgreementKind<T> kind) {
         return reply(outcome, (receipt, in) -> (T) HeldValue.read(kind, in).value(kind));
     }
 
-    private static <T> Reply<T> reply(Outcome outcome, BiFunction<Receipt, ByteReader, T> value) {
-        if (outcome instanceof Outcome.Rejected r) {
-            return new Reply.Rejected<>(r);
+    private static <T> Outcome<T> reply(Outcome<ByteBuffer> outcome, BiFunction<Receipt, ByteReader, T> value) {
+        if (!(outcome instanceof Outcome.Done<ByteBuffer> done)) {
+            return outcome.asFailure();
         }
-        if (outcome instanceof Outcome.Unknown u) {
-            return new Reply.Unknown<>(u.detail());
-        }
-        Outcome.Acknowledged done = (Outcome.Acknowledged) outcome;
-        ByteReader in = ByteReader.of(done.result());
+        ByteReader in = ByteReader.of(done.value());
         if (in.hasRemaining() && in.getByte() == Responses.REFUSED) {
             AgreementError reason = REASONS[in.getByte()];
-            return new Reply.Refused<>(reason, in.getText());
+            return new Outcome.Rejected<>(reason, in.getText());
         }
-        return new Reply.Done<>(done.receipt(), value.apply(done.receipt(), in));
+        return new Outcome.Done<>(done.receipt(), value.apply(done.receipt(), in));
     }
 }

@@ -202,7 +202,7 @@ final class Cluster {
         return new Member(ordinal, new MemberId("m" + ordinal, 1000 + ordinal), Map.of(), Map.of());
     }
 
-    private void order(Node from, byte[] payload, CompletableFuture<Outcome> outcome) {
+    private void order(Node from, byte[] payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
         if (from.isGone) {
             return;
         }
@@ -212,7 +212,7 @@ final class Cluster {
             ByteBuffer result = node.machine.apply(
                     new OrderedEntry(receipt.index(), from.member, node == from, ByteBuffer.wrap(payload)));
             if (node == from) {
-                node.callback(() -> outcome.complete(new Outcome.Acknowledged(receipt, result.asReadOnlyBuffer())));
+                node.callback(() -> outcome.complete(new Outcome.Done<>(receipt, result.asReadOnlyBuffer())));
             }
         });
     }
@@ -296,17 +296,17 @@ final class Cluster {
         }
 
         @Override
-        public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
+        public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
             if (level == Delivery.ATOMIC) {
                 return super.submit(payload, level);
             }
             byte[] copy = copy(payload);
             after(0, () -> spread(this, copy));
-            return CompletableFuture.completedFuture(new Outcome.Acknowledged(new Receipt(1, 0), StateMachine.NOTHING));
+            return CompletableFuture.completedFuture(new Outcome.Done<>(new Receipt(1, 0), StateMachine.NOTHING));
         }
 
         @Override
-        protected void order(ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+        protected void order(ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
             byte[] copy = copy(payload);
             after(1, () -> Cluster.this.order(this, copy, outcome));
         }

@@ -37,7 +37,7 @@ final class Convergence {
     private static double[] run(AgreementKind<?> kind, double loss, long seed) {
         Cluster cluster = new Cluster(MEMBERS, seed);
         cluster.nodes.forEach(node -> node.api().register("third", Convergence::third));
-        cluster.settled(cluster.at(0).open(NAME, kind)).orThrow();
+        cluster.settled(cluster.at(0).open(NAME, kind));
         cluster.conditions = new Cluster.NetworkConditions(loss, Cluster.GAP * 9 / 10);
         SeededRandom random = new SeededRandom(seed);
         for (int i = 0; i < MEMBERS; i++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ConvergenceTest {
 
     private static <T> List<Agreement<T>> open(Cluster cluster, String name, AgreementKind<T> kind) {
-        cluster.settled(cluster.at(0).open(name, kind)).orThrow();
+        cluster.settled(cluster.at(0).open(name, kind));
         return cluster.nodes.stream()
                 .map(node -> node.api().agreement(name, kind))
                 .toList();

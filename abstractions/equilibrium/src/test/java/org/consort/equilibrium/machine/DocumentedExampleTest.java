@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.Outcome;
 import org.consort.equilibrium.AgreementError;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ class DocumentedExampleTest {
         List<StreamReaders> readers = new ArrayList<>();
         for (Cluster.Node node : cluster.nodes) {
             StreamReaders reader = new StreamReaders(node.api(), node.name());
-            cluster.settled(reader.open()).orThrow();
+            cluster.settled(reader.open());
             readers.add(reader);
         }
         AtomicInteger known = new AtomicInteger();
@@ -39,9 +40,9 @@ class DocumentedExampleTest {
         }
         assertEquals(
                 Optional.of(AgreementError.NOT_SETTLED),
-                cluster.settled(readers.get(0).trim()).refusal(),
+                cluster.settled(Outcome.of(readers.get(0).trim())).rejection(),
                 "while they read");
-        assertEquals((long) RECORDS, cluster.settled(readers.get(0).trim()).orThrow(), "where the slowest of them is");
+        assertEquals((long) RECORDS, cluster.settled(readers.get(0).trim()), "where the slowest of them is");
         assertEquals(200, readers.get(1).pace());
         assertTrue(known.get() > 0);
         assertTrue(

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.AgreementStatus;
@@ -47,7 +48,7 @@ class EquilibriumContractTest extends AbstractionContract {
 
     @Override
     protected Optional<CompletableFuture<?>> ask(Object api) {
-        return Optional.of(((Equilibrium) api).freeze("average", AVERAGE));
+        return Optional.of(Outcome.of(((Equilibrium) api).freeze("average", AVERAGE)));
     }
 
     @Override

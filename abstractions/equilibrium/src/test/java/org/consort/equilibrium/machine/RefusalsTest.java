@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.Outcome;
+import org.consort.RejectedException;
 import org.consort.equilibrium.Agreement;
 import org.consort.equilibrium.AgreementError;
 import org.consort.equilibrium.Average;
@@ -32,12 +32,12 @@ class RefusalsTest {
 
     @Test
     void values_that_are_none() {
-        cluster.settled(load.open()).orThrow();
+        cluster.settled(load.open());
         refused("only finite numbers", () -> load.propose(Double.NaN));
         refused("only finite numbers", () -> load.propose(Double.NEGATIVE_INFINITY));
         refused("use a positive number", () -> new Midpoint(0));
         refused("use a positive number", () -> new Average(Double.NaN));
-        refused("1 to 64 characters", () -> equilibrium.open("a b", new MaxMap()));
+        refused("1 to 64 characters", () -> Outcome.of(equilibrium.open("a b", new MaxMap())));
         refused("whose members stop at 0.1", () -> load.onSettled(0.01, now -> {}));
         assertEquals(Optional.empty(), load.view());
     }
@@ -45,7 +45,7 @@ class RefusalsTest {
     @Test
     void a_map_is_copied_and_checked_when_it_is_proposed() {
         Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new MaxMap());
-        cluster.settled(seen.open()).orThrow();
+        cluster.settled(seen.open());
         Map<String, Long> mine = new HashMap<>(Map.of("x", 1L));
         seen.propose(mine);
         mine.put("y", 2L);
@@ -62,31 +62,31 @@ class RefusalsTest {
     @Test
     void agreements_that_are_none_or_others() {
         refused(AgreementError.NO_SUCH_AGREEMENT, "open it first", () -> load.propose(1.0));
-        cluster.settled(load.open()).orThrow();
+        cluster.settled(load.open());
         Agreement<Double> other = equilibrium.agreement("load", new Average(0.2));
         refused(AgreementError.KIND_DIFFERS, "Average[epsilon=0.1]", () -> other.propose(1.0));
         refused(AgreementError.KIND_DIFFERS, "MaxMap", equilibrium.agreement("load", new MaxMap())::view);
-        Reply<Long> reply = cluster.settled(other.open());
-        assertEquals(Optional.of(AgreementError.KIND_DIFFERS), reply.refusal(), reply.toString());
+        Outcome<Long> reply = cluster.settled(Outcome.of(other.open()));
+        assertEquals(Optional.of(AgreementError.KIND_DIFFERS), reply.rejection(), reply.toString());
         assertEquals(
                 Optional.of(AgreementError.KIND_DIFFERS),
-                cluster.settled(other.freeze()).refusal());
+                cluster.settled(Outcome.of(other.freeze())).rejection());
     }
 
     @Test
     void what_is_not_settled_is_not_frozen() {
-        cluster.settled(load.open()).orThrow();
+        cluster.settled(load.open());
         assertEquals(
                 Optional.of(AgreementError.NOT_SETTLED),
-                cluster.settled(load.freeze()).refusal());
+                cluster.settled(Outcome.of(load.freeze())).rejection());
         load.propose(1.0);
         cluster.settle();
         load.propose(5.0);
         assertEquals(
                 Optional.of(AgreementError.NOT_SETTLED),
-                cluster.settled(load.freeze()).refusal(),
+                cluster.settled(Outcome.of(load.freeze())).rejection(),
                 "with a proposal that others do not know yet");
-        Reply<Double> frozen = cluster.settled(load.freeze());
+        Outcome<Double> frozen = cluster.settled(Outcome.of(load.freeze()));
         assertEquals(5.0, frozen.orThrow());
         load.propose(7.0);
         cluster.settle();
@@ -98,7 +98,7 @@ class RefusalsTest {
     @Test
     void joined_values_are_bounded() {
         Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new MaxMap());
-        cluster.settled(seen.open()).orThrow();
+        cluster.settled(seen.open());
         Map<String, Long> most = new HashMap<>();
         for (int i = 0; i < 300; i++) {
             most.put("x".repeat(200) + i, 1L);
@@ -133,7 +133,7 @@ class RefusalsTest {
     @Test
     void a_custom_move_function_is_registered_and_stays_between() {
         Agreement<Double> own = equilibrium.agreement("own", new CustomKind("wild", 0.1));
-        cluster.settled(own.open()).orThrow();
+        cluster.settled(own.open());
         refused(AgreementError.NO_SUCH_FUNCTION, "register it first", () -> own.propose(1.0));
         cluster.nodes.forEach(node -> node.api().register("wild", (from, others) -> 1e9));
         refused("already", () -> equilibrium.register("wild", (from, others) -> from));
@@ -148,7 +148,7 @@ class RefusalsTest {
     @Test
     void a_member_without_the_move_function_follows() {
         Agreement<Double> own = equilibrium.agreement("own", new CustomKind("half", 0.1));
-        cluster.settled(own.open()).orThrow();
+        cluster.settled(own.open());
         for (Cluster.Node node : List.of(cluster.nodes.get(0), cluster.nodes.get(1))) {
             node.api().register("half", (from, others) -> (from + others[0]) / 2);
         }
@@ -162,7 +162,7 @@ class RefusalsTest {
 
     @Test
     void bytes_of_enemies_are_counted_and_survived() {
-        cluster.settled(load.open()).orThrow();
+        cluster.settled(load.open());
         load.propose(1.0);
         cluster.settle();
         Cluster.Node node = cluster.nodes.get(1);
@@ -189,8 +189,8 @@ class RefusalsTest {
     }
 
     private static void refused(AgreementError reason, String why, Executable what) {
-        ReplyException e = assertThrows(ReplyException.class, what);
-        assertEquals(Optional.of(reason), e.refusal());
+        RejectedException e = assertThrows(RejectedException.class, what);
+        assertEquals(reason, e.errorCode());
         assertTrue(String.valueOf(e.getMessage()).contains(why), e.getMessage());
     }
 }

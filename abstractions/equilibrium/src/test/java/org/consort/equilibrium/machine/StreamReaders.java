@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
-import org.consort.Reply;
 import org.consort.equilibrium.Agreement;
 import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Average;
@@ -25,8 +24,8 @@ final class StreamReaders {
     }
 
     /** Opens both agreements. Every node may call this: opening one again has no effect. */
-    CompletableFuture<Reply<Long>> open() {
-        return read.open().thenCombine(pace.open(), (first, second) -> first.isDone() ? second : first);
+    CompletableFuture<Long> open() {
+        return read.open().thenCombine(pace.open(), (first, second) -> second);
     }
 
     /** Call this after each record, if you like: it writes nothing to the log. */
@@ -46,7 +45,7 @@ final class StreamReaders {
     }
 
     /** Commits the group to the positions of its readers. Returns the smallest one: no node reads a record before it again. */
-    CompletableFuture<Reply<Long>> trim() {
-        return read.freeze().thenApply(reply -> reply.map(all -> Collections.min(all.values())));
+    CompletableFuture<Long> trim() {
+        return read.freeze().thenApply(all -> Collections.min(all.values()));
     }
 }

@@ -62,8 +62,7 @@ class UnreliableNetworkTest {
         SeededRandom random = new SeededRandom(seed);
         Cluster cluster = new Cluster((int) random.between(2, 6), seed);
         Map.of("join", JOIN, "midpoint", MIDPOINT, "average", AVERAGE, "own", OWN)
-                .forEach((name, kind) ->
-                        cluster.settled(cluster.at(0).open(name, kind)).orThrow());
+                .forEach((name, kind) -> cluster.settled(cluster.at(0).open(name, kind)));
         cluster.nodes.forEach(this::begin);
         cluster.conditions = new Cluster.NetworkConditions(
                 random.between(0, 6) / 10.0, random.between(Cluster.GAP / 10, 4 * Cluster.GAP));

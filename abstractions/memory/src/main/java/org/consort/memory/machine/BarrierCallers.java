@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.memory.BarrierResult;
 
 /** The callers of this node that wait at barriers, or whose arrival is on its way to the log. Thread-safe. */
 final class BarrierCallers {
 
     /** @param token identifies the caller in the entry with which it arrives */
-    record Caller(String barrier, long token, CompletableFuture<Reply<BarrierResult>> future) {}
+    record Caller(String barrier, long token, CompletableFuture<Outcome<BarrierResult>> future) {}
 
     private final AtomicLong tokens = new AtomicLong();
     private final Map<String, Map<Long, Caller>> byBarrier = new ConcurrentHashMap<>();
 
-    Caller add(String barrier, CompletableFuture<Reply<BarrierResult>> future) {
+    Caller add(String barrier, CompletableFuture<Outcome<BarrierResult>> future) {
         Caller caller = new Caller(barrier, tokens.incrementAndGet(), future);
         byBarrier.compute(barrier, (name, known) -> {
             Map<Long, Caller> callers = known == null ? new ConcurrentHashMap<>() : known;

@@ -10,24 +10,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.Registration;
-import org.consort.Reply;
-import org.consort.ReplyException;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
 import org.consort.memory.RegionInfo;
 import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
 import org.consort.models.Names;
+import org.consort.spi.ValueFuture;
 import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.RegionView;
 import org.consort.spi.memory.ReleasedWrites;
+import org.consort.spi.model.Model;
 
 /**
  * The {@link Memory} that users call, on any thread and across all incarnations of the member. It turns calls into log
- * entries, and outcomes into replies.
+ * entries, and responses into results.
  */
 final class MemoryApi implements Memory, MemoryBackend {
 
@@ -44,17 +45,18 @@ final class MemoryApi implements Memory, MemoryBackend {
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> create(String region, long sizeBytes) {
+    public CompletableFuture<Long> create(String region, long sizeBytes) {
         if (sizeBytes < 1 || sizeBytes > RegionInfo.SIZE_LIMIT) {
             throw new IllegalArgumentException(
                     "a region of " + sizeBytes + " bytes: use 1 to " + RegionInfo.SIZE_LIMIT);
         }
-        return submit(RequestCodec.create(Names.check("name", region), sizeBytes, limitBytes), ResponseCodec::number);
+        return ValueFuture.of(
+                submit(RequestCodec.create(Names.check("name", region), sizeBytes, limitBytes), ResponseCodec::number));
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> drop(String region) {
-        return submit(RequestCodec.drop(Names.check("name", region)), ResponseCodec::index);
+    public CompletableFuture<Long> drop(String region) {
+        return ValueFuture.of(submit(RequestCodec.drop(Names.check("name", region)), ResponseCodec::index));
     }
 
     @Override
@@ -70,7 +72,7 @@ final class MemoryApi implements Memory, MemoryBackend {
     }
 
     @Override
-    public CompletableFuture<Reply<BarrierResult>> awaitBarrier(String name, int parties) {
+    public CompletableFuture<BarrierResult> awaitBarrier(String name, int parties) {
         Names.check("name", name);
         if (parties < 1 || parties > BarrierResult.PARTIES) {
             throw new IllegalArgumentException(
@@ -78,9 +80,9 @@ final class MemoryApi implements Memory, MemoryBackend {
         }
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
-            return notYet();
+            return ValueFuture.of(notYet());
         }
-        CompletableFuture<Reply<BarrierResult>> passed = at.get().context().future();
+        CompletableFuture<Outcome<BarrierResult>> passed = at.get().context().future();
         BarrierCallers callers = registry.barrierCallers();
         BarrierCallers.Caller caller = callers.add(name, passed);
         // A party that gives up and arrives again must not count twice. Its withdrawal may come later than this entry.
@@ -94,12 +96,12 @@ final class MemoryApi implements Memory, MemoryBackend {
                         passed.complete(ResponseCodec.passage(outcome));
                     }
                 });
-        return passed;
+        return ValueFuture.of(passed);
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> leaveBarrier(String barrier) {
-        return submit(RequestCodec.withdraw(Names.check("name", barrier)), ResponseCodec::index);
+    public CompletableFuture<Long> leaveBarrier(String barrier) {
+        return ValueFuture.of(submit(RequestCodec.withdraw(Names.check("name", barrier)), ResponseCodec::index));
     }
 
     @Override
@@ -109,21 +111,21 @@ final class MemoryApi implements Memory, MemoryBackend {
     }
 
     @Override
-    public CompletableFuture<Reply<Receipt>> latest() {
+    public CompletableFuture<Receipt> latest() {
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
-            return notYet();
+            return ValueFuture.of(notYet());
         }
-        CompletableFuture<Reply<Receipt>> reply = at.get().context().future();
+        CompletableFuture<Outcome<Receipt>> reply = at.get().context().future();
         at.get().context().readPoint(outcome -> {
-            if (outcome instanceof Outcome.Acknowledged read) {
+            if (outcome instanceof Outcome.Done<Receipt> read) {
                 Receipt receipt = read.receipt();
-                at.get().context().complete(() -> reply.complete(new Reply.Done<>(receipt, receipt)));
+                at.get().context().complete(() -> reply.complete(new Outcome.Done<>(receipt, receipt)));
             } else {
-                reply.complete(ResponseCodec.missed(outcome));
+                reply.complete(outcome.asFailure());
             }
         });
-        return reply;
+        return ValueFuture.of(reply);
     }
 
     @Override
@@ -154,40 +156,43 @@ final class MemoryApi implements Memory, MemoryBackend {
 
     @Override
     public Optional<RegionView> regionView(String region) {
-        MemoryState state = state();
+        MemoryState state = registry.serving()
+                .orElseThrow(() -> Model.notJoined(group).exception())
+                .state();
         RegionBytes found = state.regions().get(region);
         boolean gone = found != null && found.stamp() == RegionView.ENDED;
         if (gone && state == state() && state.regions().get(region) == found) {
-            throw new ReplyException(new Reply.Rejected<>(
+            throw new NotExecutedException(
                     Outcome.Reason.NOT_A_MEMBER,
                     "this node has released its regions to make room for the group's, and does not have those yet: "
-                            + group.stateDetail()));
+                            + group.stateDetail());
         }
         return gone ? regionView(region) : Optional.ofNullable(found);
     }
 
     @Override
-    public CompletableFuture<Reply<Long>> publish(ReleasedWrites publication) {
+    public CompletableFuture<Long> publish(ReleasedWrites publication) {
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
-            return notYet();
+            return ValueFuture.of(notYet());
         }
         long token = registry.register(publication);
-        return at.get()
+        return ValueFuture.of(at.get()
                 .context()
                 .submit(RequestCodec.write(token, publication), Delivery.ATOMIC)
                 .thenApply(outcome -> {
                     // If this member has applied the entry, the state machine has already settled the publication.
                     registry.settle(
                             token,
-                            outcome instanceof Outcome.Rejected
+                            outcome instanceof Outcome.NotExecuted
                                     ? ReleasedWrites.Fate.RETURNED
                                     : ReleasedWrites.Fate.UNKNOWN);
                     return ResponseCodec.number(outcome);
-                });
+                }));
     }
 
-    private <T> CompletableFuture<Reply<T>> submit(ByteBuffer entry, Function<Outcome, Reply<T>> reply) {
+    private <T> CompletableFuture<Outcome<T>> submit(
+            ByteBuffer entry, Function<Outcome<ByteBuffer>, Outcome<T>> reply) {
         Optional<MemoryStateMachine> at = registry.serving();
         return at.isEmpty()
                 ? notYet()
@@ -195,9 +200,8 @@ final class MemoryApi implements Memory, MemoryBackend {
     }
 
     /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */
-    private <T> CompletableFuture<Reply<T>> notYet() {
-        return CompletableFuture.completedFuture(new Reply.Rejected<>(
-                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail()));
+    private <T> CompletableFuture<Outcome<T>> notYet() {
+        return CompletableFuture.completedFuture(Model.notJoined(group));
     }
 
     private MemoryState state() {

@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.View;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.MemoryError;
@@ -168,7 +167,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         }
         Receipt receipt = receipt(entry);
         for (int i = 0; i < passed.size(); i++) {
-            tell(passed.get(i), new Reply.Done<>(receipt, new BarrierResult(entry.index(), i)));
+            tell(passed.get(i), new Outcome.Done<>(receipt, new BarrierResult(entry.index(), i)));
         }
         return Responses.number(passed.size() - 1);
     }
@@ -190,7 +189,8 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
                 .remove(name, arrival -> arrival.member().equals(entry.sender()))
                 .forEach(arrival -> tell(
                         arrival,
-                        new Reply.Refused<>(MemoryError.WITHDRAWN, "this node withdrew from barrier '" + name + "'")));
+                        new Outcome.Rejected<>(
+                                MemoryError.WITHDRAWN, "this node withdrew from barrier '" + name + "'")));
         return NOTHING;
     }
 
@@ -208,10 +208,10 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         state.barriers()
                 .remove(barrier, arrival -> arrival.member().equals(entry.sender()) && which.test(arrival))
                 .forEach(arrival ->
-                        tell(arrival, new Reply.Unknown<>("its arrival at '" + barrier + "' was abandoned")));
+                        tell(arrival, new Outcome.Unknown<>("its arrival at '" + barrier + "' was abandoned")));
     }
 
-    private void tell(BarrierArrival arrival, Reply<BarrierResult> reply) {
+    private void tell(BarrierArrival arrival, Outcome<BarrierResult> reply) {
         arrival.takeCaller().ifPresent(caller -> {
             registry.barrierCallers().remove(caller);
             context().complete(() -> caller.future().complete(reply));
@@ -244,7 +244,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
             barrier.arrivals()
                     .forEach(arrival -> tell(
                             arrival,
-                            new Reply.Unknown<>("this incarnation of the member ended while it waited at barrier '"
+                            new Outcome.Unknown<>("this incarnation of the member ended while it waited at barrier '"
                                     + barrier.name() + "'; a later one does not wait there")));
         }
     }
@@ -294,8 +294,8 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
                 .thenAccept(this::abandoned);
     }
 
-    private void abandoned(Outcome outcome) {
-        if (outcome instanceof Outcome.Rejected && armed.compareAndSet(false, true)) {
+    private void abandoned(Outcome<ByteBuffer> outcome) {
+        if (outcome instanceof Outcome.NotExecuted && armed.compareAndSet(false, true)) {
             context().callAfter(AGAIN_NANOS, 0);
         }
     }

@@ -1,9 +1,9 @@
 package org.consort.memory.machine;
 
+import java.nio.ByteBuffer;
 import java.util.function.BiFunction;
 import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.MemoryError;
 import org.consort.models.Responses;
@@ -19,44 +19,33 @@ final class ResponseCodec {
 
     private ResponseCodec() {}
 
-    static boolean isWaiting(Outcome outcome) {
-        return outcome instanceof Outcome.Acknowledged done && Responses.isWaiting(done.result());
+    static boolean isWaiting(Outcome<ByteBuffer> outcome) {
+        return outcome instanceof Outcome.Done<ByteBuffer> done && Responses.isWaiting(done.value());
     }
 
     /** The reply with the index of the entry. */
-    static Reply<Long> index(Outcome outcome) {
+    static Outcome<Long> index(Outcome<ByteBuffer> outcome) {
         return reply(outcome, (receipt, in) -> receipt.index());
     }
 
     /** The reply with the number in the response, or 0. */
-    static Reply<Long> number(Outcome outcome) {
+    static Outcome<Long> number(Outcome<ByteBuffer> outcome) {
         return reply(outcome, (receipt, in) -> in.hasRemaining() ? in.getLong() : 0L);
     }
 
     /** The reply to the party that arrived last at a barrier. */
-    static Reply<BarrierResult> passage(Outcome outcome) {
+    static Outcome<BarrierResult> passage(Outcome<ByteBuffer> outcome) {
         return reply(outcome, (receipt, in) -> new BarrierResult(receipt.index(), (int) in.getLong()));
     }
 
-    /** The reply for any outcome except an acknowledgement. */
-    static <T> Reply<T> missed(Outcome outcome) {
-        return reply(outcome, (receipt, in) -> {
-            throw new IllegalStateException("acknowledged");
-        });
-    }
-
-    private static <T> Reply<T> reply(Outcome outcome, BiFunction<Receipt, ByteReader, T> value) {
-        if (outcome instanceof Outcome.Rejected r) {
-            return new Reply.Rejected<>(r);
+    private static <T> Outcome<T> reply(Outcome<ByteBuffer> outcome, BiFunction<Receipt, ByteReader, T> value) {
+        if (!(outcome instanceof Outcome.Done<ByteBuffer> done)) {
+            return outcome.asFailure();
         }
-        if (outcome instanceof Outcome.Unknown u) {
-            return new Reply.Unknown<>(u.detail());
-        }
-        Outcome.Acknowledged done = (Outcome.Acknowledged) outcome;
-        ByteReader in = ByteReader.of(done.result());
+        ByteReader in = ByteReader.of(done.value());
         if (in.hasRemaining() && in.getByte() == Responses.REFUSED) {
-            return new Reply.Refused<>(REASONS[in.getByte()], in.getText());
+            return new Outcome.Rejected<>(REASONS[in.getByte()], in.getText());
         }
-        return new Reply.Done<>(done.receipt(), value.apply(done.receipt(), in));
+        return new Outcome.Done<>(done.receipt(), value.apply(done.receipt(), in));
     }
 }

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.Reply;
-import org.consort.ReplyException;
 import org.consort.memory.Memory;
 import org.consort.memory.MemoryError;
 import org.consort.memory.NumberType;
@@ -38,7 +38,7 @@ class AccessTest {
 
     @BeforeEach
     void make_a_region() {
-        cluster.settled(memory.create("r", SIZE)).orThrow();
+        cluster.settled(memory.create("r", SIZE));
     }
 
     @Test
@@ -51,12 +51,12 @@ class AccessTest {
             here.setFloat(offset + 32, -1.5f);
             here.setDouble(offset + 40, Math.PI);
             assertNumbers(here, offset);
-            cluster.settled(session.release()).orThrow();
+            cluster.settled(session.release());
             assertNumbers(here, offset);
             assertNumbers(there, offset);
         }
         here.setLong(0, 0x0807060504030201L);
-        cluster.settled(session.release()).orThrow();
+        cluster.settled(session.release());
         assertArrayEquals(new byte[] {1, 2, 3, 4, 5, 6, 7, 8}, there.get(0, new byte[8]));
         assertEquals(0x0403, there.getShort(2));
         assertEquals(0x06050403, there.getInt(2));
@@ -78,10 +78,9 @@ class AccessTest {
             bytes[i] = (byte) (i * 31);
         }
         long offset = 65_536 - 30_001;
-        cluster.settled(here.setRelease(offset, bytes)).orThrow();
+        cluster.settled(here.setRelease(offset, bytes));
         assertArrayEquals(bytes, there.get(offset, new byte[bytes.length]));
-        assertArrayEquals(
-                bytes, cluster.settled(there.getVolatile(offset, bytes.length)).orThrow());
+        assertArrayEquals(bytes, cluster.settled(there.getVolatile(offset, bytes.length)));
         assertEquals(0, there.getByte(offset - 1));
         assertEquals(0, there.getByte(offset + bytes.length));
     }
@@ -92,8 +91,8 @@ class AccessTest {
         here.setByte(2, (byte) 3);
         there.setByte(1, (byte) 2);
         there.setInt(4, 9);
-        CompletableFuture<Reply<Long>> one = session.release();
-        CompletableFuture<Reply<Long>> two = otherSession.release();
+        CompletableFuture<Outcome<Long>> one = Outcome.of(session.release());
+        CompletableFuture<Outcome<Long>> two = Outcome.of(otherSession.release());
         assertTrue(cluster.settled(one).isDone() && two.join().isDone());
         for (Region region : new Region[] {here, there}) {
             assertArrayEquals(new byte[] {1, 2, 3, 0, 9, 0, 0, 0}, region.get(0, new byte[8]));
@@ -117,7 +116,7 @@ class AccessTest {
 
     @Test
     void atomic_operations_wrap_and_round_as_java_does_and_leave_the_bytes_beside_alone() {
-        cluster.settled(here.setRelease(0, new byte[] {1, 2, 3, 4, 5, 6, 7, 8})).orThrow();
+        cluster.settled(here.setRelease(0, new byte[] {1, 2, 3, 4, 5, 6, 7, 8}));
         assertEquals((byte) 3, done(here.getAndAdd(NumberType.BYTE, 2, (byte) 127)));
         assertEquals((short) 0x0605, done(here.getAndAdd(NumberType.SHORT, 4, Short.MAX_VALUE)));
         assertArrayEquals(new byte[] {1, 2, (byte) 130, 4, 4, (byte) 0x86, 7, 8}, there.get(0, new byte[8]));
@@ -145,22 +144,22 @@ class AccessTest {
         assertThrows(IndexOutOfBoundsException.class, () -> here.getLong(SIZE - 7));
         assertThrows(IndexOutOfBoundsException.class, () -> here.getByte(-1));
         assertThrows(IndexOutOfBoundsException.class, () -> here.setLong(Long.MAX_VALUE, 1));
-        assertThrows(IndexOutOfBoundsException.class, () -> here.setRelease(SIZE - 1, new byte[2]));
-        assertThrows(IndexOutOfBoundsException.class, () -> here.getAndAdd(NumberType.LONG, SIZE, 1L));
-        assertThrows(IndexOutOfBoundsException.class, () -> here.getVolatile(NumberType.LONG, SIZE - 7));
-        assertThrows(IllegalArgumentException.class, () -> here.getAndAdd(NumberType.LONG, 4, 1L));
-        assertThrows(IllegalArgumentException.class, () -> here.getAndBitwiseOr(NumberType.FLOAT, 4, 1f));
+        assertThrows(IndexOutOfBoundsException.class, () -> Outcome.of(here.setRelease(SIZE - 1, new byte[2])));
+        assertThrows(IndexOutOfBoundsException.class, () -> Outcome.of(here.getAndAdd(NumberType.LONG, SIZE, 1L)));
+        assertThrows(IndexOutOfBoundsException.class, () -> Outcome.of(here.getVolatile(NumberType.LONG, SIZE - 7)));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(here.getAndAdd(NumberType.LONG, 4, 1L)));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(here.getAndBitwiseOr(NumberType.FLOAT, 4, 1f)));
         assertThrows(IllegalArgumentException.class, () -> here.get(0, new byte[Region.RANGE_BYTES + 1]));
-        assertThrows(IllegalArgumentException.class, () -> memory.create("no name", 1));
-        assertThrows(IllegalArgumentException.class, () -> memory.create("s", 0));
-        assertThrows(IllegalArgumentException.class, () -> memory.awaitBarrier("b", 0));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(memory.create("no name", 1)));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(memory.create("s", 0)));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(memory.awaitBarrier("b", 0)));
         assertEquals(0, session.unreleasedBytes());
     }
 
     @Test
     void a_region_that_is_there_is_as_good_if_it_has_the_same_size() {
-        long made = cluster.settled(memory.create("s", 10)).orThrow();
-        assertEquals(made, cluster.settled(cluster.at(2).create("s", 10)).orThrow());
+        long made = cluster.settled(memory.create("s", 10));
+        assertEquals(made, cluster.settled(cluster.at(2).create("s", 10)));
         assertRefused(MemoryError.REGION_EXISTS, cluster.at(1).create("s", 11));
         assertEquals(made, cluster.at(2).regions().get("s").index());
     }
@@ -180,12 +179,14 @@ class AccessTest {
         Region none = session.region("rr");
         assertEquals(
                 Optional.of(MemoryError.NO_SUCH_REGION),
-                assertThrows(ReplyException.class, () -> none.getLong(0)).refusal());
+                assertThrows(ConsortException.class, () -> none.getLong(0))
+                        .outcome()
+                        .rejection());
         assertRefused(MemoryError.NO_SUCH_REGION, none.setRelease(NumberType.LONG, 0, 1L));
         assertRefused(MemoryError.NO_SUCH_REGION, none.getAndAdd(NumberType.LONG, 0, 1L));
         assertRefused(MemoryError.NO_SUCH_REGION, none.getVolatile(NumberType.LONG, 0));
         assertRefused(MemoryError.NO_SUCH_REGION, none.getAcquire(NumberType.LONG, 0));
-        Reply<Long> reply = cluster.settled(memory.drop("rr"));
+        Outcome<Long> reply = cluster.settled(Outcome.of(memory.drop("rr")));
         assertTrue(reply.toString().contains("nearest known: 'r'"), reply.toString());
     }
 
@@ -194,7 +195,7 @@ class AccessTest {
         here.setLong(0, 1);
         assertEquals(0, there.getLong(0));
         done(cluster.at(2).drop("r"));
-        assertThrows(ReplyException.class, () -> there.getLong(0));
+        assertThrows(ConsortException.class, () -> there.getLong(0));
         assertRefused(MemoryError.NO_SUCH_REGION, session.release());
         done(cluster.at(2).create("r", 64));
         assertEquals(0, there.getLong(0));
@@ -202,7 +203,7 @@ class AccessTest {
         assertThrows(IndexOutOfBoundsException.class, () -> there.getLong(64));
         assertRefused(MemoryError.NO_SUCH_REGION, session.release());
         session.discard();
-        assertTrue(cluster.settled(session.release()).isDone());
+        assertTrue(cluster.settled(Outcome.of(session.release())).isDone());
         done(here.setVolatile(NumberType.LONG, 8, 5L));
         assertEquals(5, there.getLong(8));
     }
@@ -214,10 +215,11 @@ class AccessTest {
         done(here.setVolatile(NumberType.LONG, 0, 7L));
         done(memory.create("new", 8));
         assertEquals(0, there.getLong(0));
-        assertEquals(0L, cluster.settled(there.getAcquire(NumberType.LONG, 0)).orThrow());
-        assertInstanceOf(Reply.Rejected.class, cluster.settled(there.getVolatile(NumberType.LONG, 0)));
-        CompletableFuture<Reply<Long>> read = there.getVolatile(NumberType.LONG, 0);
-        CompletableFuture<Reply<Long>> other = otherSession.region("new").getVolatile(NumberType.LONG, 0);
+        assertEquals(0L, cluster.settled(there.getAcquire(NumberType.LONG, 0)));
+        assertInstanceOf(Outcome.NotExecuted.class, cluster.settled(Outcome.of(there.getVolatile(NumberType.LONG, 0))));
+        CompletableFuture<Outcome<Long>> read = Outcome.of(there.getVolatile(NumberType.LONG, 0));
+        CompletableFuture<Outcome<Long>> other =
+                Outcome.of(otherSession.region("new").getVolatile(NumberType.LONG, 0));
         late.lags = false;
         assertEquals(7L, cluster.settled(read).orThrow());
         assertEquals(0L, other.join().orThrow());
@@ -229,37 +231,37 @@ class AccessTest {
         Session bounded = Session.on(cluster.at(1), clock::get);
         Region region = bounded.region("r");
         StalenessBound second = StalenessBound.within(Duration.ofSeconds(1));
-        assertFalse(region.get(NumberType.LONG, 0, second).isDone());
+        assertFalse(Outcome.of(region.get(NumberType.LONG, 0, second)).isDone());
         cluster.settle();
-        assertTrue(region.get(NumberType.LONG, 0, second).isDone());
+        assertTrue(Outcome.of(region.get(NumberType.LONG, 0, second)).isDone());
         cluster.nodes.get(1).lags = true;
-        Receipt written = ((Reply.Done<Long>) cluster.settled(here.setVolatile(NumberType.LONG, 0, 3L))).receipt();
-        assertEquals(0L, region.get(NumberType.LONG, 0, second).join().orThrow());
+        Receipt written =
+                ((Outcome.Done<Long>) cluster.settled(Outcome.of(here.setVolatile(NumberType.LONG, 0, 3L)))).receipt();
+        assertEquals(0L, region.get(NumberType.LONG, 0, second).join());
         clock.addAndGet(1_000_000_001L);
-        CompletableFuture<Reply<Long>> late = region.get(NumberType.LONG, 0, second);
+        CompletableFuture<Outcome<Long>> late = Outcome.of(region.get(NumberType.LONG, 0, second));
         assertFalse(late.isDone());
-        assertInstanceOf(Reply.Rejected.class, cluster.settled(late));
-        CompletableFuture<Reply<Long>> seen = region.get(NumberType.LONG, 0, StalenessBound.seen(written));
+        assertInstanceOf(Outcome.NotExecuted.class, cluster.settled(late));
+        CompletableFuture<Outcome<Long>> seen =
+                Outcome.of(region.get(NumberType.LONG, 0, StalenessBound.seen(written)));
         assertFalse(seen.isDone());
         cluster.nodes.get(1).lags = false;
-        assertEquals(
-                3L,
-                cluster.settled(region.get(NumberType.LONG, 0, StalenessBound.seen(written)))
-                        .orThrow());
-        assertTrue(region.get(NumberType.LONG, 0, StalenessBound.seen(written)).isDone());
+        assertEquals(3L, cluster.settled(region.get(NumberType.LONG, 0, StalenessBound.seen(written))));
+        assertTrue(Outcome.of(region.get(NumberType.LONG, 0, StalenessBound.seen(written)))
+                .isDone());
     }
 
     @Test
     void a_read_bounded_by_entries_asks_again_when_so_many_have_gone_by() {
         StalenessBound two = StalenessBound.maxBehind(2);
-        assertFalse(there.get(NumberType.LONG, 0, two).isDone());
+        assertFalse(Outcome.of(there.get(NumberType.LONG, 0, two)).isDone());
         cluster.settle();
         for (int i = 1; i <= 2; i++) {
             done(here.setVolatile(NumberType.LONG, 0, (long) i));
-            assertTrue(there.get(NumberType.LONG, 0, two).isDone());
+            assertTrue(Outcome.of(there.get(NumberType.LONG, 0, two)).isDone());
         }
         done(here.setVolatile(NumberType.LONG, 0, 3L));
-        assertFalse(there.get(NumberType.LONG, 0, two).isDone());
+        assertFalse(Outcome.of(there.get(NumberType.LONG, 0, two)).isDone());
     }
 
     @Test
@@ -273,11 +275,11 @@ class AccessTest {
         assertTrue(why.getMessage().contains("limit.bytes"), why.getMessage());
     }
 
-    private <T> T done(CompletableFuture<Reply<T>> reply) {
-        return cluster.settled(reply).orThrow();
+    private <T> T done(CompletableFuture<T> reply) {
+        return cluster.settled(reply);
     }
 
-    private void assertRefused(MemoryError refusal, CompletableFuture<? extends Reply<?>> reply) {
-        assertEquals(Optional.of(refusal), cluster.settled(reply).refusal());
+    private void assertRefused(MemoryError refusal, CompletableFuture<?> reply) {
+        assertEquals(Optional.of(refusal), cluster.settled(Outcome.of(reply)).rejection());
     }
 }

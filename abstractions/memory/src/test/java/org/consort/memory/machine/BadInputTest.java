@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.NumberType;
 import org.consort.memory.Region;
@@ -24,13 +25,13 @@ class BadInputTest {
 
     @BeforeEach
     void make_a_region() {
-        cluster.settled(memory.create("r", 64)).orThrow();
+        cluster.settled(memory.create("r", 64));
     }
 
     @Test
     void a_length_that_is_none_is_said_at_once() {
-        says("read 0 to 65536", () -> region.getVolatile(0, -1));
-        says("read 0 to 65536", () -> region.getAcquire(0, Region.RANGE_BYTES + 1));
+        says("read 0 to 65536", () -> Outcome.of(region.getVolatile(0, -1)));
+        says("read 0 to 65536", () -> Outcome.of(region.getAcquire(0, Region.RANGE_BYTES + 1)));
         says("1 byte at least", () -> RegionWatch.of("r", 0, 0));
     }
 
@@ -43,7 +44,7 @@ class BadInputTest {
 
     @Test
     void nothing_in_the_place_of_something_is_named_at_once() {
-        assertNamed("value", () -> region.getAndAdd(NumberType.LONG, 0, null));
+        assertNamed("value", () -> Outcome.of(region.getAndAdd(NumberType.LONG, 0, null)));
         assertNamed("listener", () -> memory.watch(RegionWatch.of("r"), null));
         assertEquals(0, region.getLong(0));
     }

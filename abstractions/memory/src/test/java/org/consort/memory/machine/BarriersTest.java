@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.MemoryError;
 import org.consort.memory.Region;
@@ -24,29 +24,30 @@ class BarriersTest {
 
     @Test
     void the_last_to_come_lets_all_pass_at_one_place_of_the_log() {
-        List<CompletableFuture<Reply<BarrierResult>>> waiting = new ArrayList<>();
+        List<CompletableFuture<Outcome<BarrierResult>>> waiting = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             waiting.forEach(each -> assertFalse(each.isDone()));
-            waiting.add(cluster.at(i).awaitBarrier("b", 3));
+            waiting.add(Outcome.of(cluster.at(i).awaitBarrier("b", 3)));
             cluster.settle();
         }
         long index = cluster.at(0).position().index();
         for (int i = 0; i < 3; i++) {
             assertEquals(new BarrierResult(index, i), waiting.get(i).join().orThrow());
         }
-        assertTrue(cluster.settled(cluster.at(1).awaitBarrier("b", 1)).isDone());
+        assertTrue(
+                cluster.settled(Outcome.of(cluster.at(1).awaitBarrier("b", 1))).isDone());
     }
 
     @Test
     void who_passes_sees_what_was_written_before_by_those_who_came() {
-        cluster.settled(cluster.at(0).create("r", 64)).orThrow();
+        cluster.settled(cluster.at(0).create("r", 64));
         List<Region> regions = new ArrayList<>();
-        List<CompletableFuture<Reply<BarrierResult>>> passed = new ArrayList<>();
+        List<CompletableFuture<Outcome<BarrierResult>>> passed = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Session session = Session.on(cluster.at(i));
             Region region = session.region("r");
             region.setLong(8L * i, i + 1);
-            passed.add(session.awaitBarrier("b", 3));
+            passed.add(Outcome.of(session.awaitBarrier("b", 3)));
             regions.add(region);
         }
         cluster.settle();
@@ -65,66 +66,67 @@ class BarriersTest {
         cluster.settle();
         node.rejects = true;
         node.restore(node.save());
-        var first = cluster.at(1).awaitBarrier("other", 1);
+        var first = Outcome.of(cluster.at(1).awaitBarrier("other", 1));
         cluster.settle();
         assertTrue(first.join().isDone());
         node.rejects = false;
         node.takeAlarms().forEach(node.machine::alarm);
         cluster.settle();
-        var second = cluster.at(1).awaitBarrier("b", 2);
+        var second = Outcome.of(cluster.at(1).awaitBarrier("b", 2));
         cluster.settle();
         assertFalse(second.isDone(), "it passed with somebody who does not wait any more");
     }
 
     @Test
     void who_has_given_up_does_not_count() {
-        CompletableFuture<Reply<BarrierResult>> cancelled = cluster.at(0).awaitBarrier("b", 2);
+        CompletableFuture<Outcome<BarrierResult>> cancelled =
+                Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         cancelled.cancel(false);
         // This one gives up before its arrival is in the log.
-        cluster.at(0).awaitBarrier("b", 2).completeExceptionally(new TimeoutException());
+        Outcome.of(cluster.at(0).awaitBarrier("b", 2)).completeExceptionally(new TimeoutException());
         cluster.settle();
-        CompletableFuture<Reply<BarrierResult>> ofSession =
-                Session.on(cluster.at(0)).awaitBarrier("b", 2);
+        CompletableFuture<Outcome<BarrierResult>> ofSession =
+                Outcome.of(Session.on(cluster.at(0)).awaitBarrier("b", 2));
         cluster.settle();
         ofSession.cancel(false);
         cluster.settle();
 
-        CompletableFuture<Reply<BarrierResult>> one = cluster.at(1).awaitBarrier("b", 2);
+        CompletableFuture<Outcome<BarrierResult>> one = Outcome.of(cluster.at(1).awaitBarrier("b", 2));
         cluster.settle();
 
         assertFalse(one.isDone(), "it passed with somebody who does not wait any more");
-        assertTrue(cluster.settled(cluster.at(2).awaitBarrier("b", 2)).isDone());
+        assertTrue(
+                cluster.settled(Outcome.of(cluster.at(2).awaitBarrier("b", 2))).isDone());
     }
 
     @Test
     void who_gives_up_and_arrives_again_at_once_counts_once() {
-        var applied = cluster.at(0).awaitBarrier("b", 2);
+        var applied = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
-        var onItsWay = new CompletableFuture<CompletableFuture<Reply<BarrierResult>>>();
+        var onItsWay = new CompletableFuture<CompletableFuture<Outcome<BarrierResult>>>();
         // This stage runs before those that the state machine has added.
         var unused = applied.whenComplete(
-                (reply, gaveUp) -> onItsWay.complete(cluster.at(0).awaitBarrier("b", 2)));
+                (reply, gaveUp) -> onItsWay.complete(Outcome.of(cluster.at(0).awaitBarrier("b", 2))));
         applied.cancel(false);
         onItsWay.join().cancel(false);
 
-        var last = cluster.at(0).awaitBarrier("b", 2);
+        var last = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
 
         assertFalse(last.isDone(), "it passed with itself");
-        assertEquals(
-                1, cluster.settled(cluster.at(1).awaitBarrier("b", 2)).orThrow().arrival());
+        assertEquals(1, cluster.settled(cluster.at(1).awaitBarrier("b", 2)).arrival());
         assertEquals(0, last.join().orThrow().arrival());
     }
 
     @Test
     void a_session_that_gives_up_and_arrives_again_at_once_counts_once() {
-        cluster.settled(cluster.at(0).create("r", 8)).orThrow();
+        cluster.settled(cluster.at(0).create("r", 8));
         Session session = Session.on(cluster.at(0));
         session.region("r").setLong(0, 1);
-        var first = session.awaitBarrier("b", 2);
+        var first = Outcome.of(session.awaitBarrier("b", 2));
         cluster.settle();
-        var again = first.exceptionallyCompose(gaveUp -> session.awaitBarrier("b", 2));
+        var again = first.exceptionallyCompose(gaveUp -> Outcome.of(session.awaitBarrier("b", 2)));
 
         first.cancel(false);
         cluster.settle();
@@ -134,12 +136,12 @@ class BarriersTest {
 
     @Test
     void who_completes_the_future_with_a_value_of_its_own_does_not_count() {
-        var first = cluster.at(0).awaitBarrier("b", 2);
+        var first = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
-        first.complete(new Reply.Unknown<>("as by completeOnTimeout"));
+        first.complete(new Outcome.Unknown<>("as by completeOnTimeout"));
         cluster.settle();
 
-        var other = cluster.at(1).awaitBarrier("b", 2);
+        var other = Outcome.of(cluster.at(1).awaitBarrier("b", 2));
         cluster.settle();
 
         assertFalse(other.isDone(), "it passed with somebody who does not wait any more");
@@ -147,38 +149,40 @@ class BarriersTest {
 
     @Test
     void who_leaves_the_view_does_not_count() {
-        CompletableFuture<Reply<BarrierResult>> gone = cluster.at(2).awaitBarrier("b", 2);
+        CompletableFuture<Outcome<BarrierResult>> gone =
+                Outcome.of(cluster.at(2).awaitBarrier("b", 2));
         cluster.settle();
         cluster.crash(2);
-        assertInstanceOf(Reply.Unknown.class, gone.join());
-        CompletableFuture<Reply<BarrierResult>> one = cluster.at(0).awaitBarrier("b", 2);
+        assertInstanceOf(Outcome.Unknown.class, gone.join());
+        CompletableFuture<Outcome<BarrierResult>> one = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         assertFalse(one.isDone());
-        assertEquals(
-                1, cluster.settled(cluster.at(1).awaitBarrier("b", 2)).orThrow().arrival());
+        assertEquals(1, cluster.settled(cluster.at(1).awaitBarrier("b", 2)).arrival());
         assertEquals(0, one.join().orThrow().arrival());
     }
 
     @Test
     void another_number_of_parties_is_refused_as_long_as_somebody_waits() {
-        CompletableFuture<Reply<BarrierResult>> one = cluster.at(0).awaitBarrier("b", 3);
+        CompletableFuture<Outcome<BarrierResult>> one = Outcome.of(cluster.at(0).awaitBarrier("b", 3));
         cluster.settle();
         assertEquals(
                 Optional.of(MemoryError.PARTIES_DIFFER),
-                cluster.settled(cluster.at(1).awaitBarrier("b", 2)).refusal());
-        assertTrue(cluster.settled(cluster.at(0).leaveBarrier("b")).isDone());
-        assertEquals(Optional.of(MemoryError.WITHDRAWN), one.join().refusal());
-        CompletableFuture<Reply<BarrierResult>> two = cluster.at(1).awaitBarrier("b", 2);
-        assertTrue(cluster.settled(cluster.at(2).awaitBarrier("b", 2)).isDone());
+                cluster.settled(Outcome.of(cluster.at(1).awaitBarrier("b", 2))).rejection());
+        assertTrue(cluster.settled(Outcome.of(cluster.at(0).leaveBarrier("b"))).isDone());
+        assertEquals(Optional.of(MemoryError.WITHDRAWN), one.join().rejection());
+        CompletableFuture<Outcome<BarrierResult>> two = Outcome.of(cluster.at(1).awaitBarrier("b", 2));
+        assertTrue(
+                cluster.settled(Outcome.of(cluster.at(2).awaitBarrier("b", 2))).isDone());
         assertTrue(two.join().isDone());
     }
 
     @Test
     void a_joiner_finds_who_waits_and_can_be_the_last() {
-        CompletableFuture<Reply<BarrierResult>> one = cluster.at(0).awaitBarrier("b", 2);
+        CompletableFuture<Outcome<BarrierResult>> one = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         cluster.join();
-        assertTrue(cluster.settled(cluster.at(3).awaitBarrier("b", 2)).isDone());
+        assertTrue(
+                cluster.settled(Outcome.of(cluster.at(3).awaitBarrier("b", 2))).isDone());
         assertTrue(one.join().isDone());
     }
 
@@ -189,20 +193,21 @@ class BarriersTest {
         }
         assertEquals(
                 Optional.of(MemoryError.LIMIT),
-                cluster.settled(cluster.at(1).awaitBarrier("c", 2)).refusal());
+                cluster.settled(Outcome.of(cluster.at(1).awaitBarrier("c", 2))).rejection());
         cluster.crash(0);
         var unused = cluster.at(0).awaitBarrier("c", 2);
-        assertTrue(cluster.settled(cluster.at(1).awaitBarrier("c", 2)).isDone());
+        assertTrue(
+                cluster.settled(Outcome.of(cluster.at(1).awaitBarrier("c", 2))).isDone());
     }
 
     @Test
     void a_session_refuses_an_invalid_barrier_and_releases_nothing() {
-        cluster.settled(cluster.at(0).create("unreleased", 8)).orThrow();
+        cluster.settled(cluster.at(0).create("unreleased", 8));
         Session session = Session.on(cluster.at(0));
         session.region("unreleased").setLong(0, 1);
 
-        assertThrows(IllegalArgumentException.class, () -> session.awaitBarrier("step 1", 1));
-        assertThrows(IllegalArgumentException.class, () -> session.awaitBarrier("step", 0));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(session.awaitBarrier("step 1", 1)));
+        assertThrows(IllegalArgumentException.class, () -> Outcome.of(session.awaitBarrier("step", 0)));
         assertTrue(session.unreleasedBytes() > 0);
     }
 }

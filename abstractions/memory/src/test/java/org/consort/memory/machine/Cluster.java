@@ -130,13 +130,13 @@ final class Cluster {
         return new Member(ordinal, new MemberId("m" + ordinal, 1000 + ordinal), Map.of(), Map.of());
     }
 
-    private void order(Node from, byte[] payload, CompletableFuture<Outcome> outcome) {
+    private void order(Node from, byte[] payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
         Receipt receipt = new Receipt(1, ++index);
         log.add(node -> {
             ByteBuffer result = node.machine.apply(
                     new OrderedEntry(receipt.index(), from.member, node == from, ByteBuffer.wrap(payload)));
             if (node == from) {
-                node.callback(() -> outcome.complete(new Outcome.Acknowledged(receipt, result.asReadOnlyBuffer())));
+                node.callback(() -> outcome.complete(new Outcome.Done<>(receipt, result.asReadOnlyBuffer())));
             }
         });
     }
@@ -197,9 +197,9 @@ final class Cluster {
         }
 
         @Override
-        protected void order(ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+        protected void order(ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
             if (rejects) {
-                callback(() -> outcome.complete(new Outcome.Rejected(Outcome.Reason.BUSY, "the test says so")));
+                callback(() -> outcome.complete(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "the test says so")));
                 return;
             }
             byte[] copy = new byte[payload.remaining()];
@@ -209,13 +209,13 @@ final class Cluster {
 
         /** As in the protocol: completes once this member has applied everything that is ordered. */
         @Override
-        public void readPoint(Consumer<Outcome> then) {
+        public void readPoint(Consumer<Outcome<Receipt>> then) {
             execute(() -> {
                 if (lags) {
-                    then.accept(new Outcome.Rejected(Outcome.Reason.BLOCKED, "it lags"));
+                    then.accept(new Outcome.NotExecuted<>(Outcome.Reason.BLOCKED, "it lags"));
                 } else {
                     catchUp();
-                    then.accept(new Outcome.Acknowledged(new Receipt(1, index), StateMachine.NOTHING));
+                    then.accept(new Outcome.Done<>(new Receipt(1, index), new Receipt(1, index)));
                 }
             });
         }

@@ -87,8 +87,8 @@ class ConcurrentReadsTest {
     }
 
     private void run(Check check) throws Exception {
-        long one = cluster.settled(memory.create("one", 200_000)).orThrow();
-        long two = cluster.settled(memory.create("two", 64)).orThrow();
+        long one = cluster.settled(memory.create("one", 200_000));
+        long two = cluster.settled(memory.create("two", 64));
         ExecutorService readers = Executors.newFixedThreadPool(2);
         try {
             List<Future<Optional<String>>> results = new ArrayList<>();

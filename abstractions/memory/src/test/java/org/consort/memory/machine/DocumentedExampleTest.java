@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Reply;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.MemoryEvent;
 import org.consort.memory.RegionListener;
@@ -29,27 +28,25 @@ class DocumentedExampleTest {
         List<Double> heard = new ArrayList<>();
         for (int i = 0; i < PARTS; i++) {
             HeatedRod rod = new HeatedRod(cluster.at(i), CELLS);
-            cluster.settled(rod.make()).orThrow();
-            assertEquals(i, cluster.settled(rod.enlist()).orThrow());
+            cluster.settled(rod.make());
+            assertEquals(i, cluster.settled(rod.enlist()));
             rods.add(rod);
         }
         rods.get(2).watch(0, 50, new RecordingListener(heard));
-        cluster.settled(rods.get(1).heat(50, 100)).orThrow();
+        cluster.settled(rods.get(1).heat(50, 100));
         double[] alone = new double[CELLS];
         alone[50] = 100;
         for (int step = 1; step <= STEPS; step++) {
-            List<CompletableFuture<Reply<BarrierResult>>> passed = new ArrayList<>();
+            List<CompletableFuture<BarrierResult>> passed = new ArrayList<>();
             for (int part = 0; part < PARTS; part++) {
                 passed.add(rods.get(part).step(step, part, PARTS));
             }
             cluster.settle();
-            passed.forEach(each -> each.join().orThrow());
+            passed.forEach(CompletableFuture::join);
             alone = spread(alone);
         }
         for (int cell = 0; cell < CELLS; cell++) {
-            assertEquals(
-                    alone[cell],
-                    cluster.settled(rods.get(cell % PARTS).degrees(STEPS, cell)).orThrow());
+            assertEquals(alone[cell], cluster.settled(rods.get(cell % PARTS).degrees(STEPS, cell)));
         }
         assertEquals(1 + STEPS / 2, heard.size());
         assertEquals(100, heard.get(0));

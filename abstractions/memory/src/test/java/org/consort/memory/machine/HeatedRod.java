@@ -3,7 +3,6 @@ package org.consort.memory.machine;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
-import org.consort.Reply;
 import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
 import org.consort.memory.NumberType;
@@ -32,21 +31,21 @@ final class HeatedRod {
     }
 
     /** Any member can call this. It completes when the region exists here, no matter who created it. */
-    CompletableFuture<Reply<Long>> make() {
+    CompletableFuture<Long> make() {
         return memory.create(ROD, HEAD + 2L * cells * Double.BYTES);
     }
 
     /** Assigns a part to each member: ordered and atomic. */
-    CompletableFuture<Reply<Integer>> enlist() {
+    CompletableFuture<Integer> enlist() {
         return rod.getAndAdd(NumberType.INT, 0, 1);
     }
 
-    CompletableFuture<Reply<Long>> heat(int cell, double degrees) {
+    CompletableFuture<Long> heat(int cell, double degrees) {
         return rod.setVolatile(NumberType.DOUBLE, place(0, cell), degrees);
     }
 
     /** Reads the last step and writes the next one, with plain access. At the barrier, the whole part is published as one entry. */
-    CompletableFuture<Reply<BarrierResult>> step(int number, int part, int parts) {
+    CompletableFuture<BarrierResult> step(int number, int part, int parts) {
         for (int cell = part * cells / parts; cell < (part + 1) * cells / parts; cell++) {
             double left = rod.getDouble(place(number - 1, Math.max(0, cell - 1)));
             double right = rod.getDouble(place(number - 1, Math.min(cells - 1, cell + 1)));
@@ -56,7 +55,7 @@ final class HeatedRod {
     }
 
     /** For display: cheap, and at most one second old. */
-    CompletableFuture<Reply<Double>> degrees(int step, int cell) {
+    CompletableFuture<Double> degrees(int step, int cell) {
         return rod.get(NumberType.DOUBLE, place(step, cell), StalenessBound.within(Duration.ofSeconds(1)));
     }
 

@@ -21,7 +21,7 @@ class HostileEntriesTest {
 
     private final Cluster cluster = new Cluster(1);
     private final Cluster.Node node = cluster.nodes.get(0);
-    private final long id = cluster.settled(cluster.at(0).create("r", SIZE)).orThrow();
+    private final long id = cluster.settled(cluster.at(0).create("r", SIZE));
 
     @Test
     void one_wrong_byte_of_an_entry_refuses_all_of_it() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.MemoryEvent;
 import org.consort.memory.RegionListener;
@@ -49,7 +50,7 @@ class MemoryContractTest extends AbstractionContract {
 
     @Override
     protected Optional<CompletableFuture<?>> ask(Object api) {
-        return Optional.of(((Memory) api).awaitBarrier("nobody-comes", 100));
+        return Optional.of(Outcome.of(((Memory) api).awaitBarrier("nobody-comes", 100)));
     }
 
     @Override

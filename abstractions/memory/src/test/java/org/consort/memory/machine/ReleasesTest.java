@@ -9,9 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consort.ConsortException;
 import org.consort.Outcome;
-import org.consort.Reply;
-import org.consort.ReplyException;
 import org.consort.memory.Memory;
 import org.consort.memory.MemoryError;
 import org.consort.memory.NumberType;
@@ -32,7 +31,7 @@ class ReleasesTest {
 
     @BeforeEach
     void make_a_region() {
-        cluster.settled(cluster.at(0).create("r", 1 << 20)).orThrow();
+        cluster.settled(cluster.at(0).create("r", 1 << 20));
     }
 
     @Test
@@ -42,7 +41,7 @@ class ReleasesTest {
         assertEquals(1, here.getLong(0));
         assertEquals(0, beside.region("r").getLong(0));
         assertEquals(0, there.getLong(0));
-        assertTrue(cluster.settled(session.release()).isDone());
+        assertTrue(cluster.settled(Outcome.of(session.release())).isDone());
         assertEquals(1, beside.region("r").getLong(0));
         assertEquals(2, there.getLong(72));
     }
@@ -50,18 +49,18 @@ class ReleasesTest {
     @Test
     void a_release_of_nothing_costs_no_entry() {
         long before = cluster.at(0).position().index();
-        assertEquals(before, cluster.settled(session.release()).orThrow());
+        assertEquals(before, cluster.settled(session.release()));
         assertEquals(before, cluster.at(0).position().index());
     }
 
     @Test
     void a_session_sees_its_write_on_the_way_and_then_what_the_log_has() {
         here.setLong(0, 1);
-        CompletableFuture<Reply<Long>> one = session.release();
+        CompletableFuture<Outcome<Long>> one = Outcome.of(session.release());
         assertEquals(1, here.getLong(0));
         here.setByte(1, (byte) 1);
         assertEquals(257, here.getLong(0));
-        CompletableFuture<Reply<Long>> foreign = there.setRelease(NumberType.LONG, 0, 0x50000L);
+        CompletableFuture<Outcome<Long>> foreign = Outcome.of(there.setRelease(NumberType.LONG, 0, 0x50000L));
         assertTrue(cluster.settled(one).isDone() && foreign.join().isDone());
         assertEquals(0x50100, here.getLong(0));
         assertEquals(0x50000, there.getLong(0));
@@ -74,9 +73,9 @@ class ReleasesTest {
         Cluster.Node node = cluster.nodes.get(0);
         node.lags = true;
         here.setLong(0, 1);
-        CompletableFuture<Reply<Long>> own = session.release();
+        CompletableFuture<Outcome<Long>> own = Outcome.of(session.release());
         cluster.settle();
-        CompletableFuture<Reply<Long>> foreign = there.setRelease(NumberType.LONG, 0, 2L);
+        CompletableFuture<Outcome<Long>> foreign = Outcome.of(there.setRelease(NumberType.LONG, 0, 2L));
         cluster.settled(foreign);
         assertEquals(1, here.getLong(0));
         node.step();
@@ -91,18 +90,19 @@ class ReleasesTest {
         Cluster.Node node = cluster.nodes.get(0);
         here.set(0, new byte[] {1, 1, 1, 1});
         node.rejects = true;
-        CompletableFuture<Reply<Long>> rejected = session.release();
+        CompletableFuture<Outcome<Long>> rejected = Outcome.of(session.release());
         node.rejects = false;
         here.set(1, new byte[] {2, 2});
-        CompletableFuture<Reply<Long>> later = session.release();
+        CompletableFuture<Outcome<Long>> later = Outcome.of(session.release());
         here.setByte(2, (byte) 3);
         assertArrayEquals(new byte[] {1, 2, 3, 1}, here.get(0, new byte[4]));
-        assertInstanceOf(Reply.Rejected.class, cluster.settled(rejected));
+        assertInstanceOf(Outcome.NotExecuted.class, cluster.settled(rejected));
         assertTrue(later.join().isDone());
         assertArrayEquals(new byte[] {1, 2, 3, 1}, here.get(0, new byte[4]));
         assertArrayEquals(new byte[] {0, 2, 2, 0}, there.get(0, new byte[4]));
-        assertTrue(cluster.settled(there.setRelease(1, new byte[] {9})).isDone());
-        assertTrue(cluster.settled(session.release()).isDone());
+        assertTrue(
+                cluster.settled(Outcome.of(there.setRelease(1, new byte[] {9}))).isDone());
+        assertTrue(cluster.settled(Outcome.of(session.release())).isDone());
         assertArrayEquals(new byte[] {1, 9, 3, 1}, there.get(0, new byte[4]));
         assertArrayEquals(new byte[] {1, 9, 3, 1}, here.get(0, new byte[4]));
     }
@@ -110,28 +110,28 @@ class ReleasesTest {
     @Test
     void what_nobody_knows_of_is_not_said_again() {
         here.setLong(0, 1);
-        CompletableFuture<Reply<Long>> unknown = session.release();
+        CompletableFuture<Outcome<Long>> unknown = Outcome.of(session.release());
         here.setLong(8, 2);
         cluster.crash(0);
-        assertInstanceOf(Reply.Unknown.class, unknown.join());
+        assertInstanceOf(Outcome.Unknown.class, unknown.join());
         assertEquals(0, here.getLong(0));
         assertEquals(2, here.getLong(8));
-        Reply<Long> between = session.release().join();
+        Outcome<Long> between = Outcome.of(session.release()).join();
         assertEquals(
                 Outcome.Reason.NOT_A_MEMBER,
-                assertInstanceOf(Reply.Rejected.class, between).reason());
+                assertInstanceOf(Outcome.NotExecuted.class, between).reason());
         assertEquals(2, here.getLong(8));
     }
 
     @Test
     void what_was_refused_stays_until_it_is_discarded() {
-        cluster.settled(cluster.at(0).create("s", 8)).orThrow();
+        cluster.settled(cluster.at(0).create("s", 8));
         session.region("s").setLong(0, 1);
         here.setLong(0, 1);
-        cluster.settled(cluster.at(1).drop("s")).orThrow();
+        cluster.settled(cluster.at(1).drop("s"));
         assertEquals(
                 Optional.of(MemoryError.NO_SUCH_REGION),
-                cluster.settled(session.release()).refusal());
+                cluster.settled(Outcome.of(session.release())).rejection());
         assertEquals(0, there.getLong(0));
         assertEquals(1, here.getLong(0));
         assertTrue(session.unreleasedBytes() > 0);
@@ -141,24 +141,22 @@ class ReleasesTest {
 
     @Test
     void an_acquire_waits_for_the_sessions_own_release() {
-        CompletableFuture<Reply<Long>> release = here.setRelease(NumberType.LONG, 0, 1L);
-        CompletableFuture<Reply<Long>> acquire = here.getAcquire(NumberType.LONG, 8);
+        CompletableFuture<Outcome<Long>> release = Outcome.of(here.setRelease(NumberType.LONG, 0, 1L));
+        CompletableFuture<Outcome<Long>> acquire = Outcome.of(here.getAcquire(NumberType.LONG, 8));
         assertFalse(acquire.isDone());
         cluster.settled(there.setRelease(NumberType.LONG, 8, 5L));
         assertTrue(release.isDone() && acquire.isDone());
-        assertTrue(here.getAcquire(NumberType.LONG, 8).isDone());
+        assertTrue(Outcome.of(here.getAcquire(NumberType.LONG, 8)).isDone());
     }
 
     @Test
     void reads_in_all_modes_see_what_the_session_has_written() {
         here.setShort(2, (short) 7);
-        assertEquals(
-                7 << 16, cluster.settled(here.getVolatile(NumberType.INT, 0)).orThrow());
-        assertEquals(
-                7 << 16, cluster.settled(here.getAcquire(NumberType.INT, 0)).orThrow());
+        assertEquals(7 << 16, cluster.settled(here.getVolatile(NumberType.INT, 0)));
+        assertEquals(7 << 16, cluster.settled(here.getAcquire(NumberType.INT, 0)));
         cluster.nodes.get(0).rejects = true;
-        CompletableFuture<Reply<Long>> rejected = session.release();
-        CompletableFuture<Reply<Integer>> read = here.getAcquire(NumberType.INT, 0);
+        CompletableFuture<Outcome<Long>> rejected = Outcome.of(session.release());
+        CompletableFuture<Outcome<Integer>> read = Outcome.of(here.getAcquire(NumberType.INT, 0));
         assertFalse(cluster.settled(rejected).isDone());
         assertEquals(7 << 16, read.join().orThrow());
     }
@@ -168,16 +166,16 @@ class ReleasesTest {
         here.set(0, new byte[1 << 20]);
         Session scattered = Session.on(cluster.at(0));
         Region region = scattered.region("r");
-        ReplyException full = assertThrows(ReplyException.class, () -> {
+        ConsortException full = assertThrows(ConsortException.class, () -> {
             for (int i = 0; i < 1 << 20; i += 2) {
                 region.setByte(i, (byte) 1);
             }
         });
-        assertEquals(Optional.of(MemoryError.LIMIT), full.refusal());
-        assertTrue(cluster.settled(scattered.release()).isDone());
+        assertEquals(Optional.of(MemoryError.LIMIT), full.outcome().rejection());
+        assertTrue(cluster.settled(Outcome.of(scattered.release())).isDone());
         assertEquals(1, there.getByte(100_000));
         assertEquals(0, there.getByte(100_001));
-        assertTrue(cluster.settled(session.release()).isDone());
+        assertTrue(cluster.settled(Outcome.of(session.release())).isDone());
     }
 
     @Test
@@ -185,13 +183,13 @@ class ReleasesTest {
         UpdatableApi<Memory> api = new UpdatableApi<>(Memory.class, cluster.at(0));
         api.detach(cluster.nodes.get(0).model.detach());
         Session held = Session.on(api.get());
-        assertThrows(ReplyException.class, () -> held.region("r").getLong(0));
+        assertThrows(ConsortException.class, () -> held.region("r").getLong(0));
         assertInstanceOf(
-                Reply.Rejected.class,
-                held.region("r").setRelease(NumberType.LONG, 0, 1L).join());
+                Outcome.NotExecuted.class,
+                Outcome.of(held.region("r").setRelease(NumberType.LONG, 0, 1L)).join());
         assertInstanceOf(
-                Reply.Rejected.class,
-                held.region("r").getVolatile(NumberType.LONG, 0).join());
+                Outcome.NotExecuted.class,
+                Outcome.of(held.region("r").getVolatile(NumberType.LONG, 0)).join());
     }
 
     @Test
@@ -199,19 +197,19 @@ class ReleasesTest {
         UpdatableApi<Memory> api = new UpdatableApi<>(Memory.class, cluster.at(0));
         Session held = Session.on(api.get());
         Region region = held.region("r");
-        cluster.settled(region.setRelease(NumberType.LONG, 8, 3L)).orThrow();
+        cluster.settled(region.setRelease(NumberType.LONG, 8, 3L));
         region.setLong(0, 1);
         Cluster.Node old = cluster.nodes.get(0);
         old.machine.stop();
         api.detach(old.model.detach());
         cluster.nodes.remove(old);
-        assertThrows(ReplyException.class, () -> region.getLong(8));
-        assertInstanceOf(Reply.Rejected.class, held.release().join());
+        assertThrows(ConsortException.class, () -> region.getLong(8));
+        assertInstanceOf(Outcome.NotExecuted.class, Outcome.of(held.release()).join());
         Cluster.Node next = cluster.join();
         api.attach(next.model.api());
         assertEquals(3, region.getLong(8));
         assertEquals(1, region.getLong(0));
-        assertTrue(cluster.settled(held.release()).isDone());
+        assertTrue(cluster.settled(Outcome.of(held.release())).isDone());
         assertEquals(1, there.getLong(0));
     }
 }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.memory.NumberType;
 import org.consort.memory.Region;
 import org.consort.memory.Session;
@@ -25,10 +25,9 @@ class SnapshotsTest {
     private final Region region = Session.on(cluster.at(0)).region("r");
 
     private void fill() {
-        cluster.settled(cluster.at(0).create("r", (long) CHUNKS * CHUNK)).orThrow();
+        cluster.settled(cluster.at(0).create("r", (long) CHUNKS * CHUNK));
         for (int i = 0; i < CHUNKS; i++) {
-            cluster.settled(region.setRelease(NumberType.LONG, (long) i * CHUNK, i + 1L))
-                    .orThrow();
+            cluster.settled(region.setRelease(NumberType.LONG, (long) i * CHUNK, i + 1L));
         }
     }
 
@@ -41,7 +40,7 @@ class SnapshotsTest {
         Snapshot snapshot = node.machine.snapshot();
         assertTrue(allocated() - memory < CHUNK, "a snapshot of " + CHUNKS + " chunks takes " + (allocated() - memory));
         for (int i = 0; i < 100; i++) {
-            cluster.settled(region.setRelease(NumberType.LONG, 8L * i, 7L)).orThrow();
+            cluster.settled(region.setRelease(NumberType.LONG, 8L * i, 7L));
         }
         assertArrayEquals(before, node.save(snapshot));
         assertEquals(7, region.getLong(0));
@@ -90,17 +89,18 @@ class SnapshotsTest {
         assertEquals(1, region.getLong(0));
         registry.makeRoom(taken + 4, 8 * taken);
         assertEquals(0, last.state().regions().takenBytes());
-        Reply<?> reply =
-                assertThrows(ReplyException.class, () -> region.getLong(0)).reply();
-        assertEquals(Reply.Rejected.class, reply.getClass());
+        Outcome<?> reply =
+                assertThrows(ConsortException.class, () -> region.getLong(0)).outcome();
+        assertEquals(Outcome.NotExecuted.class, reply.getClass());
         assertEquals(
-                reply.getClass(), region.getAcquire(NumberType.LONG, 0).join().getClass());
+                reply.getClass(),
+                Outcome.of(region.getAcquire(NumberType.LONG, 0)).join().getClass());
     }
 
     @Test
     void what_was_never_written_takes_no_memory() {
-        cluster.settled(cluster.at(0).create("r", Cluster.LIMIT_BYTES)).orThrow();
-        cluster.settled(region.setRelease(NumberType.BYTE, 70_000, (byte) 1)).orThrow();
+        cluster.settled(cluster.at(0).create("r", Cluster.LIMIT_BYTES));
+        cluster.settled(region.setRelease(NumberType.BYTE, 70_000, (byte) 1));
         assertEquals(CHUNK, cluster.at(1).regions().get("r").takenBytes());
         assertTrue(cluster.nodes.get(0).save().length < CHUNK + 200);
         assertEquals(0, region.getLong(Cluster.LIMIT_BYTES - 8));

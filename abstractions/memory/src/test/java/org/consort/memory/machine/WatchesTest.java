@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.memory.MemoryEvent;
 import org.consort.memory.NumberType;
@@ -55,7 +56,7 @@ class WatchesTest {
 
     @BeforeEach
     void make_a_region() {
-        cluster.settled(cluster.at(0).create("r", 1 << 20)).orThrow();
+        cluster.settled(cluster.at(0).create("r", 1 << 20));
     }
 
     @Test
@@ -64,10 +65,10 @@ class WatchesTest {
         region.set(8, new byte[] {1, 2, 3});
         region.setByte(13, (byte) 9);
         region.setByte(14, (byte) 9);
-        var release = session.release();
-        var add = region.getAndAdd(NumberType.BYTE, 12, (byte) 5);
-        var fails = region.compareAndSet(NumberType.BYTE, 12, (byte) 6, (byte) 7);
-        var outside = region.setRelease(14, new byte[5]);
+        var release = Outcome.of(session.release());
+        var add = Outcome.of(region.getAndAdd(NumberType.BYTE, 12, (byte) 5));
+        var fails = Outcome.of(region.compareAndSet(NumberType.BYTE, 12, (byte) 6, (byte) 7));
+        var outside = Outcome.of(region.setRelease(14, new byte[5]));
         cluster.settle();
         assertTrue(
                 release.join().isDone() && add.join().isDone() && outside.join().isDone());
@@ -136,7 +137,7 @@ class WatchesTest {
         for (int write = 0; write < 20; write++) {
             int from = random.nextInt(bytes);
             int length = random.nextInt(20);
-            cluster.settled(region.setRelease(from, new byte[length])).orThrow();
+            cluster.settled(region.setRelease(from, new byte[length]));
             IntStream.range(from, from + length).forEach(at -> open.forEach(noted -> noted.expect(at)));
         }
         open.forEach(noted -> assertEquals(noted.expected(), noted.heard(), noted.watch()::toString));
@@ -161,7 +162,7 @@ class WatchesTest {
         long fastest = Long.MAX_VALUE;
         for (int i = 0; i < WRITES; i++) {
             long start = System.nanoTime();
-            cluster.settled(region.setRelease(offset, new byte[1])).orThrow();
+            cluster.settled(region.setRelease(offset, new byte[1]));
             fastest = Math.min(fastest, System.nanoTime() - start);
         }
         return fastest;
@@ -170,9 +171,9 @@ class WatchesTest {
     @Test
     void a_drop_is_told_and_the_watch_goes_on_with_the_next_region_of_the_name() {
         cluster.at(0).watch(RegionWatch.of("r"), new RecordingListener());
-        cluster.settled(cluster.at(1).drop("r")).orThrow();
-        cluster.settled(cluster.at(1).create("r", 8)).orThrow();
-        cluster.settled(region.setRelease(0, new byte[] {1})).orThrow();
+        cluster.settled(cluster.at(1).drop("r"));
+        cluster.settled(cluster.at(1).create("r", 8));
+        cluster.settled(region.setRelease(0, new byte[] {1}));
         assertEquals(List.of("dropped", "0=1"), heard);
     }
 
@@ -182,7 +183,7 @@ class WatchesTest {
         node.lags = true;
         cluster.at(1).watch(RegionWatch.of("r"), new RecordingListener());
         for (int i = 0; i < 7; i++) {
-            cluster.settled(region.setRelease(0, new byte[1 << 20])).orThrow();
+            cluster.settled(region.setRelease(0, new byte[1 << 20]));
         }
         // All entries are applied before any callback runs: the queue is full after the fourth.
         node.catchUp();
@@ -190,7 +191,7 @@ class WatchesTest {
         assertEquals(List.of("missed"), heard.subList(3, heard.size()));
         cluster.nodes.get(1).lags = false;
         heard.clear();
-        cluster.settled(region.setRelease(0, new byte[] {5})).orThrow();
+        cluster.settled(region.setRelease(0, new byte[] {5}));
         assertEquals(List.of("0=5"), heard);
         assertEquals("1", cluster.at(1).statistics().get("memory.compacted"));
     }
@@ -224,8 +225,8 @@ class WatchesTest {
     void what_was_missed_between_two_incarnations_is_told_and_nothing_if_there_was_nothing() {
         RegionWatch watch = RegionWatch.of("r");
         Registration first = cluster.at(1).watch(watch, new RecordingListener());
-        cluster.settled(region.setRelease(0, new byte[] {1})).orThrow();
-        cluster.settled(region.setRelease(1, new byte[] {2})).orThrow();
+        cluster.settled(region.setRelease(0, new byte[] {1}));
+        cluster.settled(region.setRelease(1, new byte[] {2}));
         cluster.nodes.get(1).machine.stop();
         cluster.settle();
         first.close();
@@ -235,7 +236,7 @@ class WatchesTest {
         next.machine.snapshot().close();
         next.settle();
         assertEquals(List.of("0=1", "1=2"), heard);
-        cluster.settled(region.setRelease(2, new byte[] {3})).orThrow();
+        cluster.settled(region.setRelease(2, new byte[] {3}));
         next.restore(cluster.nodes.get(0).save());
         next.machine.snapshot().close();
         next.settle();

@@ -2,11 +2,10 @@ package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.consort.ConsortException;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.models.Responses;
-import org.consort.service.NotExecutedException;
-import org.consort.service.OutcomeUnknownException;
-import org.consort.service.ServiceException;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.model.StateMachine;
@@ -83,14 +82,11 @@ final class EntryCodec {
     }
 
     /** Why a request was not executed, or may not have been; empty if it was. */
-    static Optional<ServiceException> failure(Outcome outcome) {
-        if (outcome instanceof Outcome.Rejected no) {
-            return Optional.of(new NotExecutedException(no.reason(), no.detail()));
-        } else if (outcome instanceof Outcome.Unknown unknown) {
-            return Optional.of(new OutcomeUnknownException(unknown.detail()));
+    static Optional<ConsortException> failure(Outcome<ByteBuffer> outcome) {
+        if (outcome instanceof Outcome.Failure<?> failure) {
+            return Optional.of(failure.exception());
         }
-        return refusal(((Outcome.Acknowledged) outcome).result())
-                .map(refused -> new NotExecutedException(refused.reason(), refused.detail()));
+        return refusal(outcome.orThrow()).map(refused -> new NotExecutedException(refused.reason(), refused.detail()));
     }
 
     static boolean isWait(ByteBuffer answer) {

@@ -1,5 +1,6 @@
 package org.consort.services.machine;
 
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,11 +57,11 @@ final class ObjectStateOffers {
                 .thenAccept(outcome -> context.execute(() -> sent(offer, chunk, outcome)));
     }
 
-    private void sent(ObjectStateOffer offer, ObjectStateChunk chunk, Outcome outcome) {
+    private void sent(ObjectStateOffer offer, ObjectStateChunk chunk, Outcome<ByteBuffer> outcome) {
         if (all.get(fetch(offer)) != offer) {
             return;
         }
-        if (!(outcome instanceof Outcome.Acknowledged)) {
+        if (!(outcome instanceof Outcome.Done)) {
             offer.keep(chunk);
             later.run();
         } else if (offer.isOver()) {

@@ -241,12 +241,12 @@ final class ReplicaRegistration {
                 .thenAccept(outcome -> machine.context().execute(() -> asked(outcome)));
     }
 
-    private void asked(Outcome outcome) {
+    private void asked(Outcome<ByteBuffer> outcome) {
         asking = false;
         Optional<EntryCodec.Refusal> refusal = Optional.empty();
-        if (outcome instanceof Outcome.Acknowledged done) {
-            refusal = EntryCodec.refusal(done.result());
-            if (!EntryCodec.isWait(done.result()) && refusal.isEmpty()) {
+        if (outcome instanceof Outcome.Done<ByteBuffer> done) {
+            refusal = EntryCodec.refusal(done.value());
+            if (!EntryCodec.isWait(done.value()) && refusal.isEmpty()) {
                 waits = 0;
                 look();
             }

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,14 +15,15 @@ import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.GroupListener;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
 import org.consort.models.Names;
-import org.consort.service.NotExecutedException;
-import org.consort.service.OutcomeUnknownException;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
+import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.Invocation;
@@ -104,8 +104,7 @@ final class ServicesApi implements Services, ServiceInvoker {
     }
 
     private NotExecutedException notYet() {
-        return new NotExecutedException(
-                Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet: " + group.stateDetail());
+        return Model.notJoined(group).exception();
     }
 
     @Override
@@ -133,15 +132,19 @@ final class ServicesApi implements Services, ServiceInvoker {
     @Override
     public CompletableFuture<@Nullable Object> invoke(Invocation invocation) {
         Optional<ValueEncoding> encoding = encodingOf(invocation.service());
-        return call(invocation, encoding, false).thenApply(result -> {
+        CompletableFuture<ByteBuffer> response = call(invocation, encoding, false);
+        CompletableFuture<@Nullable Object> result = response.newIncompleteFuture();
+        // Unlike thenApply, this does not wrap a failure in a new exception with a stack trace.
+        var unused = response.handle((bytes, failure) -> {
             try {
-                return ResultCodec.read(result, invocation.method(), encoding.orElseThrow());
-            } catch (RuntimeException e) {
-                throw e;
+                return failure != null
+                        ? result.completeExceptionally(failure)
+                        : result.complete(ResultCodec.read(bytes, invocation.method(), encoding.orElseThrow()));
             } catch (Throwable e) {
-                throw new CompletionException(e);
+                return result.completeExceptionally(e);
             }
         });
+        return result;
     }
 
     @Override
@@ -153,17 +156,17 @@ final class ServicesApi implements Services, ServiceInvoker {
         } catch (ExecutionException e) {
             throw e.getCause() == null ? e : e.getCause();
         } catch (TimeoutException e) {
-            throw unknown(invocation + " did not answer within " + timeout.toMillis() + " ms");
+            throw unknown(invocation + " did not answer within " + timeout.toMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw unknown("interrupted while waiting for " + invocation);
+            throw unknown("interrupted while waiting for " + invocation, e);
         }
         return ResultCodec.read(result, invocation.method(), encoding.orElseThrow());
     }
 
-    private OutcomeUnknownException unknown(String why) {
+    private OutcomeUnknownException unknown(String why, Exception cause) {
         registry.counters().unknown.increment();
-        return new OutcomeUnknownException(why);
+        return new OutcomeUnknownException(why, cause);
     }
 
     private CompletableFuture<ByteBuffer> call(
@@ -189,7 +192,9 @@ final class ServicesApi implements Services, ServiceInvoker {
         try {
             request = Invoker.request(invocation, encoding.get(), waits ? chain : List.of());
         } catch (IOException e) {
-            return failed(Outcome.Reason.TOO_LARGE, invocation + ": its arguments have " + e.getMessage());
+            registry.counters().refused.increment();
+            return CompletableFuture.failedFuture(new NotExecutedException(
+                    Outcome.Reason.TOO_LARGE, invocation + ": its arguments have " + e.getMessage(), e));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(e);
         }

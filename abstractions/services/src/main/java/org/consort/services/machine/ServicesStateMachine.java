@@ -14,15 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.ConsortException;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
 import org.consort.View;
 import org.consort.models.ModelStateMachine;
-import org.consort.service.NotExecutedException;
-import org.consort.service.OutcomeUnknownException;
-import org.consort.service.ServiceException;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
 import org.consort.spi.ByteReader;
@@ -233,13 +233,15 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                         .ifPresent(left -> left.result().completeExceptionally(failure(outcome))));
     }
 
-    private ServiceException failure(Outcome outcome) {
-        if (outcome instanceof Outcome.Rejected no) {
+    private ConsortException failure(Outcome<ByteBuffer> outcome) {
+        if (outcome instanceof Outcome.NotExecuted<?> no) {
             registry.counters().refused.increment();
-            return new NotExecutedException(no.reason(), no.detail());
+            return no.exception();
         }
         registry.counters().unknown.increment();
-        return new OutcomeUnknownException(outcome.toString());
+        return outcome instanceof Outcome.Unknown<?> unknown
+                ? unknown.exception()
+                : new OutcomeUnknownException(outcome.toString());
     }
 
     private ByteBuffer refused(Entry entry, long token, EntryCodec.Refusal why) {
@@ -381,13 +383,13 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         var unused = context()
                 .submit(EntryCodec.said(service.descriptor().name(), generation, message), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.Rejected no) {
+                    if (outcome instanceof Outcome.NotExecuted<?> no) {
                         context().execute(() -> unsaid(new Unsaid(service, generation, message), no));
                     }
                 });
     }
 
-    private void unsaid(Unsaid one, Outcome.Rejected why) {
+    private void unsaid(Unsaid one, Outcome.NotExecuted<?> why) {
         if (why.reason() == Outcome.Reason.TOO_LARGE) {
             one.service().unsaid("its change of the state is too large for the group: " + why.detail());
         } else {
@@ -422,7 +424,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    private void tell(PendingCall caller, ServiceException failure) {
+    private void tell(PendingCall caller, ConsortException failure) {
         if (failure instanceof NotExecutedException) {
             registry.counters().refused.increment();
         } else {

@@ -5,6 +5,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.consort.ConsortException;
+import org.consort.service.ServiceInvocationException;
 import org.consort.service.Services;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.ServiceException;
@@ -29,7 +31,7 @@ record RemoteProxy(InvocationHandler calls) implements InvocationHandler {
         try {
             Object result = calls.invoke(self, method, arguments);
             return result instanceof CompletableFuture<?> future ? reported(future) : result;
-        } catch (org.consort.service.ServiceException e) {
+        } catch (ConsortException | ServiceInvocationException e) {
             throw reported(e);
         }
     }
@@ -41,7 +43,7 @@ record RemoteProxy(InvocationHandler calls) implements InvocationHandler {
     private static Throwable reported(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof org.consort.service.ServiceException
+        return cause instanceof ConsortException || cause instanceof ServiceInvocationException
                 ? new ServiceException(String.valueOf(cause.getMessage()), ServiceException.REMOTE, cause)
                 : cause;
     }

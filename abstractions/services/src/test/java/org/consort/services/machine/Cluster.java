@@ -180,7 +180,7 @@ final class Cluster {
         return new Member(ordinal, new MemberId("m" + ordinal, 1000 + ordinal), Map.of(), Map.of());
     }
 
-    private void order(Node from, ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+    private void order(Node from, ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
         index++;
         Receipt receipt = new Receipt(1, index);
         long at = index;
@@ -188,7 +188,7 @@ final class Cluster {
         for (Node node : List.copyOf(nodes)) {
             ByteBuffer result = node.machine.apply(new OrderedEntry(index, from.member, node == from, payload));
             if (node == from) {
-                node.callback(() -> outcome.complete(new Outcome.Acknowledged(receipt, result.asReadOnlyBuffer())));
+                node.callback(() -> outcome.complete(new Outcome.Done<>(receipt, result.asReadOnlyBuffer())));
             }
         }
     }
@@ -239,7 +239,7 @@ final class Cluster {
         }
 
         @Override
-        protected void order(ByteBuffer payload, CompletableFuture<Outcome> outcome) {
+        protected void order(ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {
             byte[] copy = new byte[payload.remaining()];
             payload.duplicate().get(copy);
             Runnable submission = () -> Cluster.this.order(this, ByteBuffer.wrap(copy), outcome);

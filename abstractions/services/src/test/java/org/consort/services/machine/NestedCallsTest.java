@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.consort.service.OutcomeUnknownException;
+import org.consort.OutcomeUnknownException;
 import org.junit.jupiter.api.Test;
 
 /** Services that call services. A method advances the cluster itself where a real one would wait. */
@@ -67,9 +67,7 @@ class NestedCallsTest {
                 assertFalse(inner.isDone());
                 cluster.tick(1);
                 assertInstanceOf(
-                        OutcomeUnknownException.class,
-                        cluster.settled(inner.handle((value, failure) -> failure))
-                                .getCause());
+                        OutcomeUnknownException.class, cluster.settled(inner.handle((value, failure) -> failure)));
             }
             return DONE;
         });

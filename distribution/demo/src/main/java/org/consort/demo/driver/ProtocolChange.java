@@ -39,7 +39,7 @@ final class ProtocolChange {
                 TIMEOUT_SECONDS,
                 () -> !proposer.answers().isEmpty());
         String outcome = proposer.answers().get(0);
-        if (!outcome.startsWith("stack Changed")) {
+        if (!outcome.startsWith("stack Done")) {
             run.screen().tell("the group did not change: " + outcome);
             return false;
         }

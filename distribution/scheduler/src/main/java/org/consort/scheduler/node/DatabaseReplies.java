@@ -1,35 +1,37 @@
 package org.consort.scheduler.node;
 
-import org.consort.Reply;
+import org.consort.ConsortException;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.RejectedException;
 import org.consort.database.DatabaseError;
-import org.consort.scheduler.SchedulerException;
-import org.consort.scheduler.SchedulerException.Reason;
+import org.consort.scheduler.SchedulerError;
 
-/** Translates replies of the database for callers of the scheduler. */
+/** Translates failures of the database for callers of the scheduler. */
 final class DatabaseReplies {
 
     private DatabaseReplies() {}
 
     /**
-     * Returns the value of a successful reply.
+     * Returns the result of a request to the database.
      *
-     * @throws SchedulerException if the request was not carried out, or if that is unknown
+     * @throws ConsortException if the request was not carried out, or if that is unknown
      */
-    static <T> T orThrow(Reply<T> reply) {
-        if (reply instanceof Reply.Done<T> done) {
-            return done.value();
-        } else if (reply instanceof Reply.Unknown<T> unknown) {
-            throw new SchedulerException(
-                    Reason.UNKNOWN, "the request may have been executed; try again: " + unknown.detail());
-        } else if (reply instanceof Reply.Rejected<T> no) {
-            throw new SchedulerException(Reason.UNAVAILABLE, "the group is unavailable: " + no.detail());
+    static <T> T orThrow(Outcome<T> outcome) {
+        if (!(outcome instanceof Outcome.Rejected<T> rejected)) {
+            return outcome.orThrow();
         }
-        if (reply instanceof Reply.Refused<T> no
-                && reply.refusal().filter(DatabaseError.QUOTA::equals).isPresent()) {
-            throw new SchedulerException(
-                    Reason.FULL, "the group's database, which stores the jobs, is full: " + no.detail());
+        if (rejected.cause().orElse(null) instanceof RejectedException own
+                && own.errorCode() instanceof SchedulerError) {
+            throw own;
         }
-        throw new SchedulerException(
-                Reason.UNAVAILABLE, "the group's database rejected the request; try again: " + reply);
+        if (rejected.isRejected(DatabaseError.QUOTA)) {
+            throw new RejectedException(
+                    SchedulerError.FULL, "the group's database, which stores the jobs, is full: " + rejected.detail());
+        }
+        throw new NotExecutedException(
+                Outcome.Reason.BUSY,
+                "the group's database rejected the request; try again: " + rejected,
+                rejected.exception());
     }
 }

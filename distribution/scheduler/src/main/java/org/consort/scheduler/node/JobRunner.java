@@ -19,8 +19,8 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.Reply;
 import org.consort.View;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
@@ -280,7 +280,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         var unused = change(queued, mine, Optional.empty())
                 .thenAcceptAsync(
                         reply -> {
-                            if (!(reply instanceof Reply.Done<CommitResult> done)) {
+                            if (!(reply instanceof Outcome.Done<CommitResult> done)) {
                                 slots.remove(queued.id(), slot);
                             } else if (slots.get(queued.id()) == slot) {
                                 Job job =
@@ -299,7 +299,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         var unused = change(running, end, Optional.of(status.output()))
                 .thenAcceptAsync(
                         reply -> {
-                            if (reply.refusal().equals(Optional.of(DatabaseError.QUOTA))) {
+                            if (reply.isRejected(DatabaseError.QUOTA)) {
                                 // The result is more important than the output, so it is written without.
                                 change(running, end, Optional.empty());
                             }
@@ -316,7 +316,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /** Requests a transition of a job, once for each of its revisions. A request that was refused for lack of space or members is repeated. */
-    private CompletableFuture<Reply<CommitResult>> change(VersionedJob was, Job next, Optional<JobOutput> output) {
+    private CompletableFuture<Outcome<CommitResult>> change(VersionedJob was, Job next, Optional<JobOutput> output) {
         if (!asked.add(was.revision())) {
             return new CompletableFuture<>();
         }
@@ -333,8 +333,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /** Whether the job has a new revision now, written by this member or by another that was faster. */
-    private static boolean isAnswered(Reply<CommitResult> reply) {
-        return reply.isDone() || reply.refusal().equals(Optional.of(DatabaseError.CONFLICT));
+    private static boolean isAnswered(Outcome<CommitResult> reply) {
+        return reply.isDone() || reply.isRejected(DatabaseError.CONFLICT);
     }
 
     /** Returns the output so far of a job that runs at this member. */

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.consort.Outcome;
 import org.consort.Registration;
-import org.consort.Reply;
+import org.consort.RejectedException;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
@@ -26,8 +27,7 @@ import org.consort.database.WatchListener;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
-import org.consort.scheduler.SchedulerException;
-import org.consort.scheduler.SchedulerException.Reason;
+import org.consort.scheduler.SchedulerError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,8 +58,8 @@ final class JobTable {
         if (isThere()) {
             return CompletableFuture.completedFuture(this);
         }
-        return database.create(JOBS)
-                .thenCompose(jobs -> database.create(OUTPUT))
+        return Outcome.of(database.create(JOBS))
+                .thenCompose(jobs -> Outcome.of(database.create(OUTPUT)))
                 .thenApply(output -> {
                     if (!isThere()) {
                         DatabaseReplies.orThrow(output);
@@ -83,8 +83,8 @@ final class JobTable {
             Optional<Job> there = job(session, spec.id());
             if (there.isPresent()) {
                 return there.filter(job -> job.spec().equals(spec))
-                        .orElseThrow(() -> new SchedulerException(
-                                Reason.ID_TAKEN,
+                        .orElseThrow(() -> new RejectedException(
+                                SchedulerError.ID_TAKEN,
                                 "a different job '" + spec.id() + "' already exists: choose another id"));
             }
             refuseIfFull();
@@ -108,8 +108,8 @@ final class JobTable {
     private void refuseIfFull() {
         TableInfo info = database.tables().get(JOBS);
         if (info != null && (info.rows() >= MOST || info.bytes() > info.quotaBytes() / 2)) {
-            throw new SchedulerException(
-                    Reason.FULL, info.rows() + " jobs already use " + info.bytes() + " bytes: try again later");
+            throw new RejectedException(
+                    SchedulerError.FULL, info.rows() + " jobs already use " + info.bytes() + " bytes: try again later");
         }
     }
 
@@ -123,22 +123,22 @@ final class JobTable {
     }
 
     /** Writes the next state of a job, if the job has not changed. */
-    CompletableFuture<Reply<CommitResult>> replace(VersionedJob was, Job next, Optional<JobOutput> output) {
+    CompletableFuture<Outcome<CommitResult>> replace(VersionedJob was, Job next, Optional<JobOutput> output) {
         Key key = Key.of(was.id());
         Transaction.Builder all =
                 Transaction.builder().ifRevision(JOBS, key, was.revision()).put(JOBS, key, JobText.write(next));
         output.ifPresent(written -> all.put(OUTPUT, key, bytes(written)));
-        return database.submit(all.build());
+        return Outcome.of(database.submit(all.build()));
     }
 
     /** Deletes jobs, if they have not changed. */
-    CompletableFuture<Reply<CommitResult>> forget(List<VersionedJob> old) {
+    CompletableFuture<Outcome<CommitResult>> forget(List<VersionedJob> old) {
         Transaction.Builder all = Transaction.builder();
         for (VersionedJob each : old) {
             Key key = Key.of(each.id());
             all.ifRevision(JOBS, key, each.revision()).delete(JOBS, key).delete(OUTPUT, key);
         }
-        return database.submit(all.build());
+        return Outcome.of(database.submit(all.build()));
     }
 
     CompletableFuture<Optional<Job>> job(String id) {
@@ -183,35 +183,29 @@ final class JobTable {
         }
     }
 
-    /** Runs a transaction. If its body throws a {@link SchedulerException}, the future fails with that, not with the database's general refusal. */
+    /** Runs a transaction. If its body rejects the request, the future fails with that, not with the database's error code. */
     private CompletableFuture<Job> transact(TransactionContext.Body<Job> body) {
-        CompletableFuture<Job> refused = new CompletableFuture<>();
         return prepared()
-                .thenCompose(made -> database.transact(session -> {
-                    try {
-                        return body.run(session);
-                    } catch (SchedulerException e) {
-                        refused.completeExceptionally(e);
-                        throw e;
-                    }
-                }))
-                .thenCompose(reply -> refused.isDone() ? refused : CompletableFuture.completedFuture(written(reply)));
+                .thenCompose(made -> Outcome.of(database.transact(body)))
+                .thenApply(JobTable::written);
     }
 
-    private static Job written(Reply<Job> reply) {
+    private static Job written(Outcome<Job> reply) {
         Job job = DatabaseReplies.orThrow(reply);
-        return reply instanceof Reply.Done<Job> done
+        return reply instanceof Outcome.Done<Job> done
                 ? JobLifecycle.written(job, done.receipt().index())
                 : job;
     }
 
     /** A linearizable read. It does not run on the group's callback thread, because it may take long. */
     private <T> CompletableFuture<T> latest(Function<DatabaseSnapshot, T> look) {
-        return prepared().thenCompose(made -> database.linearizableSnapshot()).thenApplyAsync(reply -> {
-            try (DatabaseSnapshot reading = DatabaseReplies.orThrow(reply)) {
-                return look.apply(reading);
-            }
-        });
+        return prepared()
+                .thenCompose(made -> Outcome.of(database.linearizableSnapshot()))
+                .thenApplyAsync(reply -> {
+                    try (DatabaseSnapshot reading = DatabaseReplies.orThrow(reply)) {
+                        return look.apply(reading);
+                    }
+                });
     }
 
     private static List<VersionedJob> all(DatabaseSnapshot reading) {
@@ -244,8 +238,8 @@ final class JobTable {
         return job;
     }
 
-    static SchedulerException missing(String id) {
-        return new SchedulerException(Reason.NO_SUCH_JOB, "job '" + id + "' does not exist or has expired");
+    static RejectedException missing(String id) {
+        return new RejectedException(SchedulerError.NO_SUCH_JOB, "job '" + id + "' does not exist or has expired");
     }
 
     private static byte[] bytes(JobOutput output) {

@@ -7,11 +7,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
-import org.consort.scheduler.SchedulerException;
 
 /** The API for users. It writes submissions and cancellations to the table, where the {@link JobRunner} of each member finds them. */
 final class SchedulerApi implements Scheduler, AutoCloseable {
@@ -80,7 +81,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
     /** Fails the futures of callers that wait for a job. */
     @Override
     public void close() {
-        waiting.forEach(end -> end.completeExceptionally(new SchedulerException(
-                SchedulerException.Reason.UNAVAILABLE, "the scheduler of this node is closed; use another node")));
+        waiting.forEach(end -> end.completeExceptionally(new NotExecutedException(
+                Outcome.Reason.NO_SUCH_TARGET, "the scheduler of this node is closed; use another node")));
     }
 }

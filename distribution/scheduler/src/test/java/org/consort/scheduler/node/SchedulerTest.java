@@ -22,19 +22,21 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.consort.ErrorCode;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.RejectedException;
+import org.consort.StackChangeResult;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
 import org.consort.scheduler.Scheduler;
-import org.consort.scheduler.SchedulerException;
-import org.consort.scheduler.SchedulerException.Reason;
+import org.consort.scheduler.SchedulerError;
 import org.consort.spi.Settings;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -74,16 +76,17 @@ class SchedulerTest {
         Scheduler scheduler = members.at(0);
         Job queued = get(scheduler.submit(JobSpec.of("true").id("queued").attempts(2)));
         Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), JobTable.now());
-        get(members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged)));
+        get(Outcome.of(
+                members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged))));
 
-        StackOutcome outcome =
-                get(members.group(0).changeStack(ProtocolStack.of("ring").secured("encrypted:k1")));
-        assertTrue(outcome instanceof StackOutcome.Changed, outcome::toString);
+        Outcome<StackChangeResult> outcome = get(
+                Outcome.of(members.group(0).changeStack(ProtocolStack.of("ring").secured("encrypted:k1"))));
+        assertTrue(outcome instanceof Outcome.Done, outcome::toString);
 
         assertEquals(SKIPPED, get(scheduler.finished("queued")).state());
         assertEquals(LOST, get(scheduler.finished("forged")).state());
         for (int member = 0; member < 3; member++) {
-            get(members.group(member).readPoint());
+            get(Outcome.of(members.group(member).readPoint()));
         }
         get(scheduler.submit(JobSpec.of("true").id("later")));
         assertEquals(SUCCEEDED, get(scheduler.finished("later")).state());
@@ -126,7 +129,7 @@ class SchedulerTest {
             }
         });
 
-        get(members.group(0).submit(ByteBuffer.allocate(1)));
+        get(Outcome.of(members.group(0).submit(ByteBuffer.allocate(1))));
 
         get(checked);
     }
@@ -136,13 +139,13 @@ class SchedulerTest {
         get(members.at(0).submit(JobSpec.of("true").id("x")));
 
         assertEquals(
-                Reason.ID_TAKEN,
+                SchedulerError.ID_TAKEN,
                 refusal(members.at(1).submit(JobSpec.of("false").id("x"))));
         assertEquals(
-                Reason.NO_SUCH_JOB,
+                SchedulerError.NO_SUCH_JOB,
                 refusal(members.at(1).submit(JobSpec.of("true").after("y"))));
-        assertEquals(Reason.NO_SUCH_JOB, refusal(members.at(1).cancel("y")));
-        assertEquals(Reason.NO_SUCH_JOB, refusal(members.at(1).finished("y")));
+        assertEquals(SchedulerError.NO_SUCH_JOB, refusal(members.at(1).cancel("y")));
+        assertEquals(SchedulerError.NO_SUCH_JOB, refusal(members.at(1).finished("y")));
     }
 
     @Test
@@ -283,10 +286,10 @@ class SchedulerTest {
         return future.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
-    private static Reason refusal(CompletableFuture<?> future) {
+    private static ErrorCode refusal(CompletableFuture<?> future) {
         Throwable why =
                 assertThrows(CompletionException.class, () -> get(future)).getCause();
-        return ((SchedulerException) why).reason();
+        return ((RejectedException) why).errorCode();
     }
 
     private static String memberOf(Job job) {

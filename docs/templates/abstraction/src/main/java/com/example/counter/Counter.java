@@ -1,13 +1,12 @@
 package com.example.counter;
 
 import java.util.concurrent.CompletableFuture;
-import org.consort.Outcome;
 
 /** A number that all members of a group share. Users get it with {@code group.abstraction(Counter.class)}. Thread-safe. */
 public interface Counter {
 
-    /** Adds to the number at every member. The 8 bytes of an acknowledged result are the new number. */
-    CompletableFuture<Outcome> add(long amount);
+    /** Adds to the number at every member. Returns the new number. */
+    CompletableFuture<Long> add(long amount);
 
     /** The number at this member. It is an older one if this member is behind the others. */
     long here();

@@ -20,7 +20,7 @@ import org.consort.GroupSettings;
 import org.consort.Member;
 import org.consort.Node;
 import org.consort.NodeSettings;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
@@ -91,9 +91,9 @@ final class MemberProgram {
 
     private void write(String key) {
         if (!database.tables().containsKey(TABLE)) {
-            database.create(TABLE).join();
+            Outcome.of(database.create(TABLE)).join();
         }
-        if (database.put(TABLE, Key.of(key), new byte[0]).join() instanceof Reply.Done<Long> done) {
+        if (Outcome.of(database.put(TABLE, Key.of(key), new byte[0])).join() instanceof Outcome.Done<Long> done) {
             System.out.println(ACKNOWLEDGED + done.receipt() + " " + key);
         }
     }
@@ -117,7 +117,8 @@ final class MemberProgram {
             case "use all file descriptors" -> useAllDescriptors();
             case "free file descriptors" -> freeDescriptors();
             case "write large rows" -> writeLargeRows();
-            case "delete large rows" -> database.drop(LARGE_TABLE).join().toString();
+            case "delete large rows" ->
+                Outcome.of(database.drop(LARGE_TABLE)).join().toString();
             default -> throw new IllegalArgumentException(command);
         };
     }
@@ -173,11 +174,11 @@ final class MemberProgram {
     }
 
     private String writeLargeRows() {
-        database.create(LARGE_TABLE).join().orThrow();
+        database.create(LARGE_TABLE).join();
         byte[] value = new byte[LARGE_ROW_BYTES];
         new Random(1).nextBytes(value);
         for (int i = 0; i < LARGE_ROWS; i++) {
-            database.put(LARGE_TABLE, Key.of(i), value).join().orThrow();
+            database.put(LARGE_TABLE, Key.of(i), value).join();
         }
         return "done";
     }

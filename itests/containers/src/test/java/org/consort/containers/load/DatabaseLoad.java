@@ -5,14 +5,13 @@ import java.util.Collection;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.consort.Reply;
+import org.consort.Outcome;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
@@ -77,7 +76,7 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
 
     private void write(Database to, String row) {
         try {
-            var unused = to.putIfRevision(TABLE, Key.of(row), 0, row.getBytes(StandardCharsets.UTF_8))
+            var unused = Outcome.of(to.putIfRevision(TABLE, Key.of(row), 0, row.getBytes(StandardCharsets.UTF_8)))
                     .thenAccept(reply -> {
                         told(to, row, reply);
                         window.release();
@@ -88,12 +87,12 @@ public final class DatabaseLoad implements BundleActivator, Function<String, Map
         }
     }
 
-    private void told(Database to, String row, Reply<Long> reply) {
-        if (reply instanceof Reply.Done<Long> done) {
+    private void told(Database to, String row, Outcome<Long> reply) {
+        if (reply instanceof Outcome.Done<Long> done) {
             acknowledged.put(row, done.value());
-        } else if (reply.refusal().equals(Optional.of(DatabaseError.NO_SUCH_TABLE))) {
+        } else if (reply.isRejected(DatabaseError.NO_SUCH_TABLE)) {
             var unused = to.create(TABLE);
-        } else if (reply instanceof Reply.Rejected<Long> no) {
+        } else if (reply instanceof Outcome.NotExecuted<Long> no) {
             count(no.reason().name());
             LockSupport.parkNanos(PAUSE_NANOS);
         } else {

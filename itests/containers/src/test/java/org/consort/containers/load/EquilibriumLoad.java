@@ -8,7 +8,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.equilibrium.Agreement;
 import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.Equilibrium;
@@ -65,7 +66,7 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
                     levels.propose(Map.of(own, proposed.get() + 1));
                     proposed.incrementAndGet();
                 }
-            } catch (ReplyException e) {
+            } catch (ConsortException e) {
                 // It is not open yet, or the model is being updated.
                 waits.incrementAndGet();
                 var unused = levels.open();
@@ -113,10 +114,12 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
 
     private void look(String command, Map<String, String> all) {
         try {
-            answer = command.equals("freeze") ? levels.freeze().join().toString() : answer;
+            answer = command.equals("freeze")
+                    ? Outcome.of(levels.freeze()).join().toString()
+                    : answer;
             all.put("frozen", levels.frozen().toString());
             levels.view().ifPresent(now -> show(now, all));
-        } catch (ReplyException e) {
+        } catch (ConsortException e) {
             all.put("away", e.toString());
         }
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.consort.Reply;
-import org.consort.ReplyException;
+import org.consort.ConsortException;
+import org.consort.Outcome;
 import org.consort.memory.Memory;
 import org.consort.memory.MemoryEvent;
 import org.consort.memory.NumberType;
@@ -87,13 +87,14 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
         try {
             region.setLong(64, number);
             region.setLong(FAR, number);
-            Reply<Long> reply = region.getAndAdd(NumberType.LONG, 0, 1L).join();
+            Outcome<Long> reply =
+                    Outcome.of(region.getAndAdd(NumberType.LONG, 0, 1L)).join();
             if (reply.isDone()) {
                 added.incrementAndGet();
                 return true;
             }
             note(reply);
-        } catch (ReplyException e) {
+        } catch (ConsortException e) {
             // The region is not here yet, or the model is being updated: what was written waits in the session.
             kept.incrementAndGet();
             create();
@@ -102,10 +103,10 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
         return false;
     }
 
-    private void note(Reply<Long> reply) {
-        if (reply instanceof Reply.Rejected<Long> no) {
+    private void note(Outcome<Long> reply) {
+        if (reply instanceof Outcome.NotExecuted<Long> no) {
             count(no.reason().name());
-        } else if (reply.refusal().isPresent()) {
+        } else if (reply.rejection().isPresent()) {
             create();
         } else {
             count(reply.toString());
@@ -126,7 +127,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
             if (first > 0 && second == 0) {
                 torn.incrementAndGet();
             }
-        } catch (ReplyException e) {
+        } catch (ConsortException e) {
             kept.incrementAndGet();
         }
     }
@@ -172,7 +173,7 @@ public final class MemoryLoad implements BundleActivator, Function<String, Map<S
     private long sum() {
         try {
             return memory == null ? 0 : Session.on(memory).region(REGION).getLong(0);
-        } catch (ReplyException e) {
+        } catch (ConsortException e) {
             return 0;
         }
     }

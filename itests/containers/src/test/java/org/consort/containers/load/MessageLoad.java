@@ -19,8 +19,8 @@ import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.control.Change;
-import org.consort.control.Conclusion;
 import org.consort.control.Control;
+import org.consort.control.Decision;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -78,7 +78,7 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
     private void submit(GroupHandle handle, String line) {
         Change change = Change.of("lines", ByteBuffer.wrap(line.getBytes(StandardCharsets.UTF_8)));
         try {
-            var unused = handle.control().submit(change).whenComplete((conclusion, failure) -> {
+            var unused = Outcome.of(handle.control().submit(change)).whenComplete((conclusion, failure) -> {
                 settled(line, conclusion, failure);
                 window.release();
             });
@@ -89,12 +89,12 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
         }
     }
 
-    private void settled(String line, Conclusion conclusion, Throwable failure) {
-        if (conclusion instanceof Conclusion.Decided) {
+    private void settled(String line, Outcome<Decision> conclusion, Throwable failure) {
+        if (conclusion instanceof Outcome.Done) {
             acknowledged.add(line);
-        } else if (conclusion instanceof Conclusion.Unknown) {
+        } else if (conclusion instanceof Outcome.Unknown) {
             unknown.add(line);
-        } else if (conclusion instanceof Conclusion.Rejected no) {
+        } else if (conclusion instanceof Outcome.NotExecuted<?> no) {
             count(no.reason() == Outcome.Reason.BUSY ? "busy" : no.reason() + " " + no.detail());
             LockSupport.parkNanos(PAUSE_NANOS);
         } else {
@@ -122,7 +122,7 @@ public final class MessageLoad implements BundleActivator, Function<String, Map<
 
     private static String change(Group group, ProtocolStack stack) {
         try {
-            return group.changeStack(stack).get().toString();
+            return Outcome.of(group.changeStack(stack)).get().toString();
         } catch (InterruptedException | ExecutionException e) {
             return e.toString();
         }

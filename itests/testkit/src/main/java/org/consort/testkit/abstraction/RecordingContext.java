@@ -10,7 +10,6 @@ import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
-import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
@@ -25,8 +24,8 @@ public class RecordingContext implements StateMachineContext {
     private final List<Runnable> callbacks = new ArrayList<>();
     private final List<Long> alarms = new ArrayList<>();
     private final List<MemberId> ejected = new ArrayList<>();
-    private final List<CompletableFuture<Outcome>> open = new ArrayList<>();
-    private final List<Consumer<Outcome>> readers = new ArrayList<>();
+    private final List<CompletableFuture<Outcome<ByteBuffer>>> open = new ArrayList<>();
+    private final List<Consumer<Outcome<Receipt>>> readers = new ArrayList<>();
     private boolean over;
 
     /** Creates the context of a machine in this group. */
@@ -39,9 +38,10 @@ public class RecordingContext implements StateMachineContext {
         over = true;
         tasks.clear();
         alarms.clear();
-        open.forEach(outcome -> callback(() -> outcome.complete(new Outcome.Unknown("member has ended"))));
+        open.forEach(outcome -> callback(() -> outcome.complete(new Outcome.Unknown<>("member has ended"))));
         open.clear();
-        readers.forEach(then -> then.accept(new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, "member has ended")));
+        readers.forEach(
+                then -> then.accept(new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "member has ended")));
         readers.clear();
     }
 
@@ -96,10 +96,10 @@ public class RecordingContext implements StateMachineContext {
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
+        CompletableFuture<Outcome<ByteBuffer>> outcome = new CompletableFuture<>();
         if (over) {
-            outcome.complete(new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, "member has ended"));
+            outcome.complete(new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "member has ended"));
         } else {
             open.add(outcome);
             order(payload, outcome);
@@ -113,18 +113,18 @@ public class RecordingContext implements StateMachineContext {
      * @param payload borrowed for the call
      * @param outcome the future to complete when the submission is ordered
      */
-    protected void order(ByteBuffer payload, CompletableFuture<Outcome> outcome) {}
+    protected void order(ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {}
 
     /** By default, acknowledges the read, as if this member were up to date. */
     @Override
-    public void readPoint(Consumer<Outcome> then) {
+    public void readPoint(Consumer<Outcome<Receipt>> then) {
         if (over) {
-            then.accept(new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, "member has ended"));
+            then.accept(new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "member has ended"));
         } else {
             readers.add(then);
             tasks.add(() -> {
                 readers.remove(then);
-                then.accept(new Outcome.Acknowledged(new Receipt(1, 0), StateMachine.NOTHING));
+                then.accept(new Outcome.Done<>(new Receipt(1, 0), new Receipt(1, 0)));
             });
         }
     }

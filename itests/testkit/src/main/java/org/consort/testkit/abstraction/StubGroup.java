@@ -11,9 +11,11 @@ import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.Receipt;
 import org.consort.Registration;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.spi.ValueFuture;
 
 /** A group for state machines under test. It has no network and produces no events. */
 public final class StubGroup implements Group {
@@ -71,8 +73,9 @@ public final class StubGroup implements Group {
     }
 
     @Override
-    public CompletableFuture<StackOutcome> changeStack(ProtocolStack stack) {
-        return CompletableFuture.completedFuture(new StackOutcome.Refused("a group in which nothing happens"));
+    public CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack) {
+        return ValueFuture.failed(
+                new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, "a group in which nothing happens"));
     }
 
     @Override
@@ -81,22 +84,22 @@ public final class StubGroup implements Group {
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(ByteBuffer payload, Delivery level) {
+    public CompletableFuture<Receipt> submit(ByteBuffer payload, Delivery level) {
         return new CompletableFuture<>();
     }
 
     @Override
-    public CompletableFuture<Outcome> submit(ByteBuffer payload, String id) {
+    public CompletableFuture<Receipt> submit(ByteBuffer payload, String id) {
         return new CompletableFuture<>();
     }
 
     @Override
-    public CompletableFuture<Outcome> readPoint() {
-        return CompletableFuture.completedFuture(new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, "nobody is here"));
+    public CompletableFuture<Receipt> readPoint() {
+        return ValueFuture.failed(new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "nobody is here"));
     }
 
     @Override
-    public CompletableFuture<StackOutcome> changeStack(ProtocolStack stack, Force force) {
+    public CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack, Force force) {
         return changeStack(stack);
     }
 

@@ -39,7 +39,7 @@ public final class UpdatableApi<T> {
      * @param results what {@link org.consort.spi.model.Model#detach} returned
      */
     public void detach(Map<String, Object> results) {
-        proxy.leave(new Outcome.Rejected(Outcome.Reason.BUSY, "the model is being updated"), results);
+        proxy.leave(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "the model is being updated"), results);
     }
 
     /** Installs the API object of the next version. */

@@ -21,7 +21,7 @@ public final class AcknowledgedStays implements Property {
         for (Event event : history.events()) {
             if (event instanceof Event.Settled s
                     && s.tag().level() == Delivery.ATOMIC
-                    && s.outcome() instanceof Outcome.Acknowledged a) {
+                    && s.outcome() instanceof Outcome.Done<?> a) {
                 acknowledged.put(a.receipt().index(), s);
             } else if (event instanceof Event.Began began) {
                 // The first view of an incarnation comes after everything that was acknowledged before the processes of

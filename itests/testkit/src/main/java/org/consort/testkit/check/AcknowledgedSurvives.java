@@ -38,7 +38,7 @@ public final class AcknowledgedSurvives implements Property {
                 promised.clear();
             } else if (event instanceof Event.Settled settled
                     && settled.tag().level() == Delivery.ATOMIC
-                    && settled.outcome() instanceof Outcome.Acknowledged) {
+                    && settled.outcome() instanceof Outcome.Done) {
                 promised.add(settled.tag());
             } else if (event instanceof Event.Stood end && end.rest() == Event.Rest.SETTLED) {
                 Set<SubmissionTag> lost = new LinkedHashSet<>(promised);

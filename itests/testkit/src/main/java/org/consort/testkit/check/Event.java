@@ -47,7 +47,7 @@ public sealed interface Event {
     record Ended(MemberId at, How how) implements Event {}
 
     /** The application got the outcome of a submission. */
-    record Settled(MemberId at, SubmissionTag tag, Outcome outcome) implements Event {}
+    record Settled(MemberId at, SubmissionTag tag, Outcome<?> outcome) implements Event {}
 
     /** The process requested a linearizable read. */
     record Asked(MemberId at, long token) implements Event {}

@@ -44,7 +44,7 @@ public final class FifoPerSender implements Property {
             });
         }
         for (Event.Settled s : history.all(Event.Settled.class)) {
-            if (s.outcome() instanceof Outcome.Rejected) {
+            if (s.outcome() instanceof Outcome.NotExecuted) {
                 known.add(s.tag());
             }
         }

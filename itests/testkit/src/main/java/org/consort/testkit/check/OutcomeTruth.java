@@ -17,19 +17,19 @@ public final class OutcomeTruth implements Property {
     public Optional<String> violation(History history) {
         Map<SubmissionTag, Receipt> log = new HashMap<>();
         history.all(Event.Delivered.class).forEach(d -> log.put(d.tag(), new Receipt(d.epoch(), d.index())));
-        Map<SubmissionTag, Outcome> settled = new HashMap<>();
+        Map<SubmissionTag, Outcome<?>> settled = new HashMap<>();
         for (Event.Settled s : history.all(Event.Settled.class)) {
-            Outcome before = settled.put(s.tag(), s.outcome());
+            Outcome<?> before = settled.put(s.tag(), s.outcome());
             if (before != null) {
                 return Optional.of(s.tag() + " was completed twice: " + before + ", then " + s.outcome());
             }
             Optional<Receipt> in = Optional.ofNullable(log.get(s.tag()));
-            if (s.outcome() instanceof Outcome.Rejected && in.isPresent()) {
+            if (s.outcome() instanceof Outcome.NotExecuted && in.isPresent()) {
                 return Optional.of(s.tag() + " was rejected, but is in the log at " + in.get());
             }
             boolean atomic = s.tag().level() == Delivery.ATOMIC;
             if (atomic
-                    && s.outcome() instanceof Outcome.Acknowledged a
+                    && s.outcome() instanceof Outcome.Done<?> a
                     && !in.equals(Optional.of(a.receipt()))
                     && !history.isDivergent()) {
                 return Optional.of(s.tag() + " was acknowledged at " + a.receipt() + ", but is in the log "

@@ -97,7 +97,7 @@ final class LivenessCheck {
      */
     static boolean isPromised(History history) {
         return history.all(Event.Settled.class).stream()
-                .anyMatch(settled -> settled.outcome() instanceof Outcome.Acknowledged
+                .anyMatch(settled -> settled.outcome() instanceof Outcome.Done
                         && settled.tag().level() != Delivery.BEST_EFFORT);
     }
 

@@ -14,6 +14,7 @@ import org.consort.MemberId;
 import org.consort.NodeSettings;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.Receipt;
 import org.consort.View;
 import org.consort.host.ConsortNode;
 import org.consort.host.security.SecurityLevel;
@@ -96,7 +97,7 @@ final class SimNode {
         String path = pathOf(stack);
         sim.aim(path, true);
         process.simThread(() -> {})
-                .post(() -> group.changeStack(stack).thenAccept(outcome -> {
+                .post(() -> Outcome.of(group.changeStack(stack)).thenAccept(outcome -> {
                     open--;
                     sim.aim(path, false);
                     sim.context().trace.add(sim.context().clock.nowNanos(), () -> known + " " + stack + ": " + outcome);
@@ -107,7 +108,7 @@ final class SimNode {
     void force(ProtocolStack stack, org.consort.Force how) {
         open++;
         process.simThread(() -> {})
-                .post(() -> group.changeStack(stack, how).thenAccept(outcome -> {
+                .post(() -> Outcome.of(group.changeStack(stack, how)).thenAccept(outcome -> {
                     open--;
                     sim.context()
                             .trace
@@ -215,17 +216,17 @@ final class SimNode {
         open++;
         sim.note(new Event.Asked(self, token));
         if (readRandom.chance(0.5)) {
-            group.readPoint().thenAccept(outcome -> seen(self, token, outcome));
+            Outcome.of(group.readPoint()).thenAccept(outcome -> seen(self, token, outcome));
         } else {
             recorder().context().readPoint(outcome -> seen(self, token, outcome));
         }
     }
 
-    private void seen(MemberId self, long token, Outcome outcome) {
+    private void seen(MemberId self, long token, Outcome<Receipt> outcome) {
         open--;
         if (process.runs()) {
             sim.note(
-                    outcome instanceof Outcome.Acknowledged read
+                    outcome instanceof Outcome.Done<Receipt> read
                             ? new Event.Read(self, token, read.receipt().index())
                             : new Event.Unread(self, token));
         }
@@ -249,7 +250,7 @@ final class SimNode {
         recorder().context().submit(payload, level).thenAccept(outcome -> settled(tag, outcome));
     }
 
-    private void settled(SubmissionTag tag, Outcome outcome) {
+    private void settled(SubmissionTag tag, Outcome<?> outcome) {
         open--;
         if (process.runs()) {
             sim.note(new Event.Settled(tag.origin(), tag, outcome));

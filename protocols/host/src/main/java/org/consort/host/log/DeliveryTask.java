@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.consort.Delivery;
 import org.consort.GroupListener;
 import org.consort.MemberId;
@@ -15,6 +14,7 @@ import org.consort.Message;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.host.runtime.Listeners;
+import org.consort.host.submission.Submission;
 import org.consort.host.wire.Entries;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Block;
@@ -41,7 +41,7 @@ public final class DeliveryTask implements Runnable {
     private int largeAt;
     private boolean largeOnce;
 
-    private @Nullable CompletableFuture<Outcome>[] futures = none();
+    private @Nullable Submission<?>[] futures = new Submission<?>[0];
     private @Nullable ByteBuffer[] results = new ByteBuffer[0];
     private Map<Integer, Receipt> earlier = Map.of();
 
@@ -53,13 +53,8 @@ public final class DeliveryTask implements Runnable {
         this.inLog = level == Delivery.ATOMIC;
     }
 
-    @SuppressWarnings("unchecked")
-    private static @Nullable CompletableFuture<Outcome>[] none() {
-        return (CompletableFuture<Outcome>[]) new CompletableFuture<?>[0];
-    }
-
     /** The block is this member's own: these wait for their outcomes, by position in the block. */
-    public void answers(@Nullable CompletableFuture<Outcome>[] waiting) {
+    public void answers(@Nullable Submission<?>[] waiting) {
         futures = waiting;
     }
 
@@ -137,19 +132,19 @@ public final class DeliveryTask implements Runnable {
             hand(largeAt, ByteBuffer.wrap(whole), largeOnce);
         }
         for (int i = 0; i < futures.length; i++) {
-            CompletableFuture<Outcome> future = futures[i];
+            Submission<?> future = futures[i];
             if (future != null) {
                 Receipt first = earlier.isEmpty() ? null : earlier.get(i);
-                future.complete(new Outcome.Acknowledged(first == null ? receipt(i) : first, result(i)));
+                future.acknowledge(first == null ? receipt(i) : first, result(i));
             }
         }
     }
 
     /** The member failed at this block, so the outcomes of its submissions are unknown. */
     public void unknown(String why) {
-        for (CompletableFuture<Outcome> future : futures) {
+        for (Submission<?> future : futures) {
             if (future != null) {
-                future.complete(new Outcome.Unknown(why));
+                future.fail(new Outcome.Unknown<>(why));
             }
         }
     }

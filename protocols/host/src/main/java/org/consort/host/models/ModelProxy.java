@@ -87,7 +87,7 @@ public final class ModelProxy implements InvocationHandler {
     }
 
     /** Removes the old version. Until the next one serves, methods return these results, by name, or are rejected. */
-    public void leave(Outcome.Rejected rejection, Map<String, Object> results) {
+    public void leave(Outcome.NotExecuted<?> rejection, Map<String, Object> results) {
         synchronized (registrations) {
             api = Optional.empty();
             target = new DetachedApi(rejection, results);

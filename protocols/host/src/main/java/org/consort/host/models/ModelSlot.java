@@ -85,7 +85,7 @@ public final class ModelSlot {
     }
 
     /** Removes the installed version: nothing here refers to it any more. */
-    public synchronized void leave(Outcome.Rejected refusal) {
+    public synchronized void leave(Outcome.NotExecuted<?> refusal) {
         // Without a model, the proxy keeps the results of the version that was removed before.
         Optional<Map<String, Object>> results = model.map(Model::detach);
         proxy.ifPresent(p -> results.ifPresent(r -> p.leave(refusal, r)));

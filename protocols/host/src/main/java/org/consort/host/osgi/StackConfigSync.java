@@ -8,8 +8,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import org.consort.Group;
 import org.consort.GroupSettings;
+import org.consort.Outcome;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.consort.host.ConsortNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,7 +116,7 @@ final class StackConfigSync {
     private void propose(Group in, ProtocolStack wanted) {
         LOG.info("group={} configured=\"{}\" is proposed in place of \"{}\"", in.name(), wanted, in.stack());
         open = true;
-        var unused = in.changeStack(wanted).thenAccept(outcome -> concluded(in, wanted, outcome));
+        var unused = Outcome.of(in.changeStack(wanted)).thenAccept(outcome -> concluded(in, wanted, outcome));
     }
 
     /** A user who configures another transport may leave the seeds as they are: addresses on the previous one. */
@@ -130,16 +131,13 @@ final class StackConfigSync {
         return one.state() == Group.State.ACTIVE || one.state() == Group.State.BLOCKED;
     }
 
-    private void concluded(Group in, ProtocolStack wanted, StackOutcome outcome) {
-        if (!(outcome instanceof StackOutcome.Changed)) {
-            String why = outcome instanceof StackOutcome.Refused refused
-                    ? refused.why()
-                    : ((StackOutcome.Unknown) outcome).why();
+    private void concluded(Group in, ProtocolStack wanted, Outcome<StackChangeResult> outcome) {
+        if (outcome instanceof Outcome.Failure<?> failure) {
             LOG.warn(
                     "CONSORT-H705 group={} configured=\"{}\" refused=\"{}\"; the configuration goes back to \"{}\"",
                     in.name(),
                     wanted,
-                    why,
+                    failure.detail(),
                     in.stack());
         }
         synchronized (this) {

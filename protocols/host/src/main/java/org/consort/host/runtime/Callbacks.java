@@ -3,6 +3,7 @@ package org.consort.host.runtime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.runtime.Environment.TaskExecutor;
+import org.consort.spi.CallbackFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ public final class Callbacks {
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicLong queued = new AtomicLong();
     private final AtomicLong done = new AtomicLong();
+    private final Runnable waitCheck = this::checkMayWait;
     private volatile @Nullable Thread runner;
 
     public Callbacks(String group, TaskExecutor executor, long limitBytes) {
@@ -62,16 +64,25 @@ public final class Callbacks {
 
     /** A future that is completed by these callbacks. */
     public <T> CompletableFuture<T> future() {
-        return new CallbackFuture<>(this);
+        return new CallbackFuture<>(waitCheck);
+    }
+
+    /** Throws if a callback calls it. Futures run it before they wait. */
+    public Runnable waitCheck() {
+        return waitCheck;
+    }
+
+    private void checkMayWait() {
+        if (isCurrentThread()) {
+            throw new IllegalStateException("a callback of group '" + group
+                    + "' called join() or get() on a future that completes on the same thread,"
+                    + " so it would wait forever: use thenAccept or thenCompose, or wait on a thread of your own");
+        }
     }
 
     /** Whether a callback runs on this thread now. */
     public boolean isCurrentThread() {
         return Thread.currentThread().equals(runner);
-    }
-
-    String group() {
-        return group;
     }
 
     private void run(Runnable task, long cost) {

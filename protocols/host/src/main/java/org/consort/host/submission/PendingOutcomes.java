@@ -1,7 +1,6 @@
 package org.consort.host.submission;
 
 import java.util.concurrent.CompletableFuture;
-import org.consort.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,7 @@ final class PendingOutcomes {
 
     private static final int INITIAL = 1 << 8;
 
-    private @Nullable CompletableFuture<Outcome>[] slots = array(INITIAL);
+    private @Nullable Submission<?>[] slots = new Submission<?>[INITIAL];
     private long[] taken = new long[INITIAL];
     private long oldest = 1;
     private long next = 1;
@@ -22,7 +21,7 @@ final class PendingOutcomes {
      *
      * @param takenNanos when it was submitted; 0 if that is not to be remembered
      */
-    void add(long seq, CompletableFuture<Outcome> future, long takenNanos) {
+    void add(long seq, Submission<?> future, long takenNanos) {
         while (seq - oldest >= slots.length) {
             grow();
         }
@@ -32,7 +31,7 @@ final class PendingOutcomes {
     }
 
     /** Moves the futures of these sequence numbers to the array; null where there is none. */
-    void claim(long seq, @Nullable CompletableFuture<Outcome>[] into) {
+    void claim(long seq, @Nullable Submission<?>[] into) {
         for (int i = 0; i < into.length; i++) {
             long at = seq + i;
             if (at >= oldest && at < next) {
@@ -63,13 +62,12 @@ final class PendingOutcomes {
 
     /** A future of the newest submission that its user can't complete, as he can his own; null if it has its outcome. */
     @Nullable
-    CompletableFuture<Outcome> newest() {
-        CompletableFuture<Outcome> theirs = oldest < next ? slots[slot(next - 1)] : null;
+    CompletableFuture<?> newest() {
+        Submission<?> theirs = oldest < next ? slots[slot(next - 1)] : null;
         if (theirs == null) {
             return null;
         }
-        CompletableFuture<Outcome> own = new CompletableFuture<>();
-        var unused = own.thenAccept(theirs::complete);
+        Submission.OfOutcome own = theirs.relay();
         slots[slot(next - 1)] = own;
         return own;
     }
@@ -85,7 +83,7 @@ final class PendingOutcomes {
     }
 
     private void grow() {
-        @Nullable CompletableFuture<Outcome>[] larger = array(slots.length * 2);
+        @Nullable Submission<?>[] larger = new Submission<?>[slots.length * 2];
         long[] largerTaken = new long[larger.length];
         for (long seq = oldest; seq < next; seq++) {
             larger[(int) (seq & (larger.length - 1))] = slots[slot(seq)];
@@ -97,10 +95,5 @@ final class PendingOutcomes {
 
     private int slot(long seq) {
         return (int) (seq & (slots.length - 1));
-    }
-
-    @SuppressWarnings("unchecked")
-    static @Nullable CompletableFuture<Outcome>[] array(int length) {
-        return (CompletableFuture<Outcome>[]) new CompletableFuture<?>[length];
     }
 }

@@ -8,12 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.Outcome.Reason;
-import org.consort.Outcome.Rejected;
-import org.consort.Outcome.Unknown;
+import org.consort.Receipt;
 import org.consort.host.wire.Entries;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
@@ -34,8 +32,8 @@ public final class SubmissionQueue {
     private final BlockBuilder[] levels = new BlockBuilder[Delivery.values().length];
     private final long largeLimitBytes;
     private final Runnable wake;
-    private final Supplier<CompletableFuture<Outcome>> futures;
-    private @Nullable Rejected refusal;
+    private final Runnable beforeWaiting;
+    private Outcome.@Nullable NotExecuted<?> refusal;
     private boolean woken;
     private volatile long waiting;
     private long largeBytes;
@@ -51,18 +49,14 @@ public final class SubmissionQueue {
      * @param largeLimitBytes the largest message, and most memory of all messages that travel in fragments
      * @param refusal why it is not open yet
      * @param wake wakes the group's thread; called on submitting threads
-     * @param futures makes the futures that users get
+     * @param beforeWaiting throws on a thread that must not wait for the futures
      */
     public SubmissionQueue(
-            long limitBytes,
-            long largeLimitBytes,
-            String refusal,
-            Runnable wake,
-            Supplier<CompletableFuture<Outcome>> futures) {
-        this.futures = futures;
+            long limitBytes, long largeLimitBytes, String refusal, Runnable wake, Runnable beforeWaiting) {
+        this.beforeWaiting = beforeWaiting;
         this.pool = new SlabPool(limitBytes);
         this.largeLimitBytes = largeLimitBytes;
-        this.refusal = new Rejected(Reason.NOT_A_MEMBER, refusal);
+        this.refusal = new Outcome.NotExecuted<>(Reason.NOT_A_MEMBER, refusal);
         this.wake = wake;
         for (Delivery level : Delivery.values()) {
             levels[level.ordinal()] = new BlockBuilder(level, pool);
@@ -81,28 +75,47 @@ public final class SubmissionQueue {
         this.delivered = delivered;
     }
 
-    /** Takes a submission, or says at once why not. Any thread; the payload is copied. */
-    public CompletableFuture<Outcome> submit(int kind, int target, ByteBuffer payload, Delivery level) {
+    /** Takes a submission, or says at once why not. Any thread; the payload is copied. Never completes exceptionally. */
+    public CompletableFuture<Outcome<ByteBuffer>> submit(int kind, int target, ByteBuffer payload, Delivery level) {
+        return submit(new Submission.OfOutcome(kind, beforeWaiting), target, payload, level);
+    }
+
+    /** The same for a user's message. The future completes with the receipt, or exceptionally. */
+    public CompletableFuture<Receipt> submitMessage(int target, ByteBuffer payload, Delivery level) {
+        return submit(new Submission.OfReceipt(beforeWaiting), target, payload, level);
+    }
+
+    private <T> CompletableFuture<T> submit(Submission<T> future, int target, ByteBuffer payload, Delivery level) {
         int length = payload.remaining();
+        Outcome.Failure<?> failure;
         if (length > largeLimitBytes) {
-            return rejected(Reason.TOO_LARGE, length + " bytes are more than message.limit.bytes=" + largeLimitBytes);
+            failure = new Outcome.NotExecuted<>(
+                    Reason.TOO_LARGE, length + " bytes are more than message.limit.bytes=" + largeLimitBytes);
+        } else if (length > Fragmenter.WHOLE_LIMIT_BYTES) {
+            failure = addLarge(future, target, payload, level);
+        } else {
+            failure = add(future, target, payload, level);
         }
-        if (length > Fragmenter.WHOLE_LIMIT_BYTES) {
-            return submitLarge(target, payload, level);
+        if (failure != null) {
+            future.fail(failure);
         }
+        return future;
+    }
+
+    /** Returns why the submission was not taken; null if it was. */
+    private Outcome.@Nullable Failure<?> add(Submission<?> future, int target, ByteBuffer payload, Delivery level) {
         boolean wakeNow;
-        CompletableFuture<Outcome> future = futures.get();
         lock.lock();
         try {
             if (refusal != null) {
-                return CompletableFuture.completedFuture(refusal);
+                return refusal;
             }
             BlockBuilder builder = levels[level.ordinal()];
-            if (!builder.reserve(Entries.HEADER + length)) {
+            if (!builder.reserve(Entries.HEADER + payload.remaining())) {
                 return busy("inbox.limit.bytes");
             }
             long now = builder.beginsBlock() ? clock.getAsLong() : 0;
-            builder.outcomes.add(builder.append(kind, target, payload), future, now);
+            builder.outcomes.add(builder.append(future.kind(), target, payload), future, now);
             wakeNow = wakeOnce();
         } finally {
             lock.unlock();
@@ -110,45 +123,54 @@ public final class SubmissionQueue {
         if (wakeNow) {
             wake.run();
         }
-        return future;
+        return null;
     }
 
-    private CompletableFuture<Outcome> submitLarge(int target, ByteBuffer payload, Delivery level) {
+    private Outcome.@Nullable Failure<?> addLarge(
+            Submission<?> future, int target, ByteBuffer payload, Delivery level) {
         int length = payload.remaining();
-        lock.lock();
-        try {
-            if (refusal != null) {
-                return CompletableFuture.completedFuture(refusal);
-            }
-            if (largeBytes > 0 && largeBytes + length > largeLimitBytes) {
-                return busy("message.limit.bytes, for all large messages together");
-            }
-            largeBytes += length;
-        } finally {
-            lock.unlock();
+        Outcome.Failure<?> failure = reserveLarge(length);
+        if (failure != null) {
+            return failure;
         }
         // Copied outside the lock: the group's thread must not wait for megabytes.
         Slab[] slabs = cut(target, payload);
-        CompletableFuture<Outcome> future = futures.get();
+        // The caller's future is not this one: cancelling it frees no memory.
+        Submission.OfOutcome own = future.relay();
+        var unused = own.thenRun(() -> largeDone(length));
         boolean wakeNow;
         lock.lock();
         try {
             if (refusal != null) {
                 largeBytes -= length;
-                return CompletableFuture.completedFuture(refusal);
+                return refusal;
             }
             BlockBuilder builder = levels[level.ordinal()];
-            builder.outcomes.add(builder.appendWhole(slabs), future, clock.getAsLong());
+            builder.outcomes.add(builder.appendWhole(slabs), own, clock.getAsLong());
             wakeNow = wakeOnce();
         } finally {
             lock.unlock();
         }
-        future.whenComplete((outcome, failure) -> largeDone(length));
         if (wakeNow) {
             wake.run();
         }
-        // The user gets a copy of the future: cancelling it frees no memory.
-        return future.copy();
+        return null;
+    }
+
+    private Outcome.@Nullable Failure<?> reserveLarge(int length) {
+        lock.lock();
+        try {
+            if (refusal != null) {
+                return refusal;
+            }
+            if (largeBytes > 0 && largeBytes + length > largeLimitBytes) {
+                return busy("message.limit.bytes, for all large messages together");
+            }
+            largeBytes += length;
+            return null;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private Slab[] cut(int target, ByteBuffer payload) {
@@ -167,10 +189,10 @@ public final class SubmissionQueue {
 
     /** From now on submissions are rejected with this; those taken stay. */
     public void refuse(Reason reason, String why) {
-        refuse(new Rejected(reason, why));
+        refuse(new Outcome.NotExecuted<>(reason, why));
     }
 
-    private void refuse(@Nullable Rejected with) {
+    private void refuse(Outcome.@Nullable NotExecuted<?> with) {
         lock.lock();
         try {
             refusal = with;
@@ -245,8 +267,8 @@ public final class SubmissionQueue {
     }
 
     /** The futures of so many submissions from this sequence number on; null where there is none or it is answered. */
-    public @Nullable CompletableFuture<Outcome>[] claim(Delivery level, long seq, int count) {
-        @Nullable CompletableFuture<Outcome>[] futures = PendingOutcomes.array(count);
+    public @Nullable Submission<?>[] claim(Delivery level, long seq, int count) {
+        @Nullable Submission<?>[] futures = new Submission<?>[count];
         BlockBuilder builder = levels[level.ordinal()];
         long taken;
         lock.lock();
@@ -270,9 +292,9 @@ public final class SubmissionQueue {
      */
     public Runnable close(String why) {
         settle();
-        List<CompletableFuture<Outcome>> never = new ArrayList<>();
-        List<CompletableFuture<Outcome>> perhaps = new ArrayList<>();
-        Rejected rejected = new Rejected(Reason.NOT_A_MEMBER, why);
+        List<Submission<?>> never = new ArrayList<>();
+        List<Submission<?>> perhaps = new ArrayList<>();
+        Outcome.NotExecuted<?> rejected = new Outcome.NotExecuted<>(Reason.NOT_A_MEMBER, why);
         lock.lock();
         try {
             refusal = rejected;
@@ -282,20 +304,20 @@ public final class SubmissionQueue {
         } finally {
             lock.unlock();
         }
-        Unknown unknown = new Unknown(why + "; it may be in the log: look for it there before you submit it again");
+        Outcome.Unknown<?> unknown =
+                new Outcome.Unknown<>(why + "; it may be in the log: look for it there before you submit it again");
         return () -> {
-            perhaps.forEach(future -> future.complete(unknown));
-            never.forEach(future -> future.complete(rejected));
+            perhaps.forEach(future -> future.fail(unknown));
+            never.forEach(future -> future.fail(rejected));
         };
     }
 
-    private static void drain(
-            BlockBuilder builder, List<CompletableFuture<Outcome>> never, List<CompletableFuture<Outcome>> perhaps) {
+    private static void drain(BlockBuilder builder, List<Submission<?>> never, List<Submission<?>> perhaps) {
         long from = builder.outcomes.oldest();
-        @Nullable CompletableFuture<Outcome>[] open = PendingOutcomes.array((int) builder.outcomes.span());
+        @Nullable Submission<?>[] open = new Submission<?>[(int) builder.outcomes.span()];
         builder.outcomes.claim(from, open);
         for (int i = 0; i < open.length; i++) {
-            CompletableFuture<Outcome> future = open[i];
+            Submission<?> future = open[i];
             if (future != null) {
                 (from + i <= builder.handedSeq() ? perhaps : never).add(future);
             }
@@ -322,7 +344,7 @@ public final class SubmissionQueue {
     public CompletableFuture<Void> settled(Delivery level) {
         lock.lock();
         try {
-            CompletableFuture<Outcome> newest = levels[level.ordinal()].outcomes.newest();
+            CompletableFuture<?> newest = levels[level.ordinal()].outcomes.newest();
             return newest == null ? CompletableFuture.completedFuture(null) : newest.handle((outcome, failure) -> null);
         } finally {
             lock.unlock();
@@ -404,13 +426,9 @@ public final class SubmissionQueue {
         }
     }
 
-    private CompletableFuture<Outcome> busy(String bound) {
+    private Outcome.Failure<?> busy(String bound) {
         busy++;
-        return rejected(
+        return new Outcome.NotExecuted<>(
                 Reason.BUSY, "the group is slower than its submitters and " + bound + " is reached; try again later");
-    }
-
-    private static CompletableFuture<Outcome> rejected(Reason reason, String detail) {
-        return CompletableFuture.completedFuture(new Rejected(reason, detail));
     }
 }

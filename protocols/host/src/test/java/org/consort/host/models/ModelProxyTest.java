@@ -7,9 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
-import org.consort.Reply;
-import org.consort.ReplyException;
 import org.junit.jupiter.api.Test;
 
 /** The object that users hold of a model's API, while versions of the model come and go. */
@@ -30,12 +29,12 @@ class ModelProxyTest {
 
     /** An API with each kind of call that is rejected between two versions. */
     public interface Calls {
-        CompletableFuture<Reply<Long>> request();
+        CompletableFuture<Long> request();
 
         int size();
     }
 
-    private static final Outcome.Rejected BUSY = new Outcome.Rejected(Outcome.Reason.BUSY, "being updated");
+    private static final Outcome.NotExecuted<?> BUSY = new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "being updated");
 
     private static Api of(String version) {
         return () -> version;
@@ -64,8 +63,8 @@ class ModelProxyTest {
         proxy.leave(BUSY, Map.of());
         Calls held = (Calls) proxy.proxy();
 
-        assertEquals(new Reply.Rejected<Long>(BUSY), held.request().join());
-        assertThrows(ReplyException.class, held::size);
+        assertEquals(BUSY, Outcome.of(held.request()).join());
+        assertThrows(NotExecutedException.class, held::size);
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
-import org.consort.StackOutcome;
+import org.consort.StackChangeResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -20,7 +20,7 @@ class StackConfigSyncTest {
     private static final GroupSettings QUORUM = RING.protocol("quorum");
 
     private final List<String> proposed = new ArrayList<>();
-    private CompletableFuture<StackOutcome> outcome = new CompletableFuture<>();
+    private CompletableFuture<StackChangeResult> outcome = new CompletableFuture<>();
     private Group.State state = Group.State.ACTIVE;
     private ProtocolStack runs = ConfiguredStack.of(RING);
     private final StackConfigSync sync = new StackConfigSync(RING, new StackConfigWriter(nobody(), "orders"));
@@ -57,9 +57,9 @@ class StackConfigSyncTest {
     }
 
     private void changedTo(GroupSettings on) {
-        CompletableFuture<StackOutcome> open = outcome;
+        CompletableFuture<StackChangeResult> open = outcome;
         runs = ConfiguredStack.of(on);
-        open.complete(new StackOutcome.Changed(1, 1));
+        open.complete(new StackChangeResult(1, 1, 1, List.of()));
     }
 
     @Test

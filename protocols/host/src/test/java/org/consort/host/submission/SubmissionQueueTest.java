@@ -25,14 +25,14 @@ class SubmissionQueueTest {
 
     private final AtomicInteger wakes = new AtomicInteger();
     private final SubmissionQueue submissions =
-            open(new SubmissionQueue(MIB, 4 * MIB, "not yet", wakes::incrementAndGet, CompletableFuture::new));
+            open(new SubmissionQueue(MIB, 4 * MIB, "not yet", wakes::incrementAndGet, () -> {}));
 
     private static SubmissionQueue open(SubmissionQueue submissions) {
         submissions.open();
         return submissions;
     }
 
-    private CompletableFuture<Outcome> submit(int bytes) {
+    private CompletableFuture<Outcome<ByteBuffer>> submit(int bytes) {
         return submissions.submit(Entries.MESSAGE, 7, ByteBuffer.allocate(bytes), Delivery.ATOMIC);
     }
 
@@ -81,11 +81,11 @@ class SubmissionQueueTest {
     @Test
     void a_full_queue_answers_busy_and_takes_more_when_blocks_are_released() {
         List<Block> held = new ArrayList<>();
-        CompletableFuture<Outcome> last = submit(1000);
+        CompletableFuture<Outcome<ByteBuffer>> last = submit(1000);
         while (!last.isDone()) {
             last = submit(1000);
         }
-        Outcome.Rejected rejected = assertInstanceOf(Outcome.Rejected.class, last.join());
+        Outcome.NotExecuted<?> rejected = assertInstanceOf(Outcome.NotExecuted.class, last.join());
         assertEquals(Outcome.Reason.BUSY, rejected.reason());
         assertTrue(submissions.usedBytes() <= MIB);
 
@@ -114,9 +114,9 @@ class SubmissionQueueTest {
 
     @Test
     void outcomes_are_claimed_by_sequence_number_once() {
-        CompletableFuture<Outcome> first = submit(1);
-        CompletableFuture<Outcome> second = submit(1);
-        @Nullable CompletableFuture<Outcome>[] claimed = submissions.claim(Delivery.ATOMIC, 1, 2);
+        CompletableFuture<Outcome<ByteBuffer>> first = submit(1);
+        CompletableFuture<Outcome<ByteBuffer>> second = submit(1);
+        @Nullable Submission<?>[] claimed = submissions.claim(Delivery.ATOMIC, 1, 2);
         assertSame(first, claimed[0]);
         assertSame(second, claimed[1]);
         assertEquals(null, submissions.claim(Delivery.ATOMIC, 1, 2)[0]);
@@ -126,13 +126,13 @@ class SubmissionQueueTest {
 
     @Test
     void closing_tells_what_the_protocol_had_from_what_it_never_got() {
-        CompletableFuture<Outcome> sent = submit(1);
+        CompletableFuture<Outcome<ByteBuffer>> sent = submit(1);
         submissions.take(Delivery.ATOMIC, 0);
-        CompletableFuture<Outcome> kept = submit(1);
+        CompletableFuture<Outcome<ByteBuffer>> kept = submit(1);
         submissions.close("over").run();
         assertInstanceOf(Outcome.Unknown.class, sent.join());
-        assertInstanceOf(Outcome.Rejected.class, kept.join());
-        assertInstanceOf(Outcome.Rejected.class, submit(1).join());
+        assertInstanceOf(Outcome.NotExecuted.class, kept.join());
+        assertInstanceOf(Outcome.NotExecuted.class, submit(1).join());
     }
 
     @Test
@@ -151,12 +151,13 @@ class SubmissionQueueTest {
 
     @Test
     void messages_above_the_limit_are_too_large_and_large_ones_are_bounded_together() {
-        Outcome.Rejected tooLarge =
-                (Outcome.Rejected) submit((int) (4 * MIB + 1)).join();
+        Outcome.NotExecuted<?> tooLarge =
+                (Outcome.NotExecuted<?>) submit((int) (4 * MIB + 1)).join();
         assertEquals(Outcome.Reason.TOO_LARGE, tooLarge.reason());
         assertFalse(submit((int) (3 * MIB)).isDone());
         assertEquals(
-                Outcome.Reason.BUSY, ((Outcome.Rejected) submit((int) (2 * MIB)).join()).reason());
+                Outcome.Reason.BUSY,
+                ((Outcome.NotExecuted<?>) submit((int) (2 * MIB)).join()).reason());
     }
 
     @Test
@@ -188,7 +189,8 @@ class SubmissionQueueTest {
     private void submitAll(int number, int each) {
         for (int i = 0; i < each; ) {
             ByteBuffer payload = ByteBuffer.allocate(8).putInt(number).putInt(i).flip();
-            CompletableFuture<Outcome> outcome = submissions.submit(Entries.MESSAGE, 7, payload, Delivery.ATOMIC);
+            CompletableFuture<Outcome<ByteBuffer>> outcome =
+                    submissions.submit(Entries.MESSAGE, 7, payload, Delivery.ATOMIC);
             if (outcome.isDone()) {
                 Thread.onSpinWait();
             } else {

@@ -31,6 +31,6 @@ public final class CounterFactory implements ModelFactory {
     @Override
     public Model create(Settings settings, Group group) {
         settings.allow(List.of());
-        return new CounterModel();
+        return new CounterModel(group);
     }
 }

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Delivery;
-import org.consort.Outcome;
+import org.consort.Group;
+import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
@@ -17,6 +18,11 @@ final class CounterModel implements Model, Counter {
     private record Incarnation(StateMachineContext context, CounterMachine machine) {}
 
     private final AtomicReference<Optional<Incarnation>> incarnation = new AtomicReference<>(Optional.empty());
+    private final Group group;
+
+    CounterModel(Group group) {
+        this.group = group;
+    }
 
     @Override
     public Object api() {
@@ -31,13 +37,13 @@ final class CounterModel implements Model, Counter {
     }
 
     @Override
-    public CompletableFuture<Outcome> add(long amount) {
+    public CompletableFuture<Long> add(long amount) {
         ByteBuffer payload = ByteBuffer.allocate(Long.BYTES).putLong(0, amount);
         return incarnation
                 .get()
                 .map(now -> now.context().submit(payload, Delivery.ATOMIC))
-                .orElseGet(() -> CompletableFuture.completedFuture(
-                        new Outcome.Rejected(Outcome.Reason.NOT_A_MEMBER, "this node has not joined the group yet")));
+                .map(response -> ValueFuture.of(response.thenApply(outcome -> outcome.map(bytes -> bytes.getLong(0)))))
+                .orElseGet(() -> ValueFuture.failed(Model.notJoined(group)));
     }
 
     @Override
