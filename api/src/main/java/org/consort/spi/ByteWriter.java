@@ -118,6 +118,11 @@ public final class ByteWriter {
         return this;
     }
 
+    /** The writer's own buffer, for {@link Frame}. */
+    ByteBuffer bytes() {
+        return bytes;
+    }
+
     /** Number of bytes written. */
     public int length() {
         return bytes.position();

@@ -1,7 +1,8 @@
 package org.consort.spi;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.util.Map;
+import org.consort.MemberId;
 
 /**
  * An outgoing frame. It consists of small fields, which are copied into it, and of ranges of slabs, which are not copied.
@@ -13,49 +14,61 @@ public final class Frame {
 
     private static final int INITIAL_PARTS = 16;
 
-    private ByteBuffer fields = ByteBuffer.allocate(1024).order(ByteOrder.LITTLE_ENDIAN);
+    private final ByteWriter fields = new ByteWriter(1024);
     private Slab[] slabs = new Slab[INITIAL_PARTS];
     private int[] fieldEnds = new int[INITIAL_PARTS];
     private int[] offsets = new int[INITIAL_PARTS];
     private int[] lengths = new int[INITIAL_PARTS];
     private int ranges;
-    private int length;
+    private int rangeBytes;
 
     /** Removes all fields and ranges. */
     public Frame clear() {
         java.util.Arrays.fill(slabs, 0, ranges, null);
-        fields.clear();
+        fields.bytes().clear();
         ranges = 0;
-        length = 0;
+        rangeBytes = 0;
         return this;
     }
 
     /** Length of the frame, in bytes. */
     public int length() {
-        return length;
+        return fields.length() + rangeBytes;
     }
 
     /** Appends a byte. */
     public Frame putByte(int value) {
-        room(Byte.BYTES).put((byte) value);
+        fields.putByte(value);
         return this;
     }
 
     /** Appends 4 bytes, little-endian. */
     public Frame putInt(int value) {
-        room(Integer.BYTES).putInt(value);
+        fields.putInt(value);
         return this;
     }
 
     /** Appends 8 bytes, little-endian. */
     public Frame putLong(long value) {
-        room(Long.BYTES).putLong(value);
+        fields.putLong(value);
         return this;
     }
 
     /** Appends a copy of the remaining bytes; does not change the source's position. */
     public Frame putCopy(ByteBuffer source) {
-        room(source.remaining()).put(source.duplicate());
+        fields.putRaw(source);
+        return this;
+    }
+
+    /** Appends a member's identity; {@link ByteReader#getId} reads it. */
+    public Frame putId(MemberId id) {
+        fields.putId(id);
+        return this;
+    }
+
+    /** Appends names and values; {@link ByteReader#getTexts} reads them. */
+    public Frame putTexts(Map<String, String> texts) {
+        fields.putTexts(texts);
         return this;
     }
 
@@ -65,13 +78,13 @@ public final class Frame {
      * @param fieldPosition the value of {@link #fieldPosition} before they were appended
      */
     public Frame setInt(int fieldPosition, int value) {
-        fields.putInt(fieldPosition, value);
+        fields.bytes().putInt(fieldPosition, value);
         return this;
     }
 
     /** The offset in {@link #fields} at which the next field is written. */
     public int fieldPosition() {
-        return fields.position();
+        return fields.length();
     }
 
     /** Appends a range of a slab without copying. */
@@ -85,11 +98,11 @@ public final class Frame {
             lengths = java.util.Arrays.copyOf(lengths, more);
         }
         slabs[ranges] = slab;
-        fieldEnds[ranges] = fields.position();
+        fieldEnds[ranges] = fields.length();
         offsets[ranges] = offset;
         lengths[ranges] = rangeLength;
         ranges++;
-        length += rangeLength;
+        rangeBytes += rangeLength;
         return this;
     }
 
@@ -118,7 +131,7 @@ public final class Frame {
      * to {@link #fieldPosition} after all ranges. The buffer is shared: use absolute positions only.
      */
     public ByteBuffer fields() {
-        return fields;
+        return fields.bytes();
     }
 
     /** The offset in {@link #fields} at which a range is inserted. */
@@ -136,23 +149,12 @@ public final class Frame {
             target.put(at, slabs[range].bytes(), offsets[range], lengths[range]);
             target.position(at + lengths[range]);
         }
-        copyFields(field, fields.position(), target);
+        copyFields(field, fields.length(), target);
     }
 
     private void copyFields(int from, int to, ByteBuffer target) {
         int at = target.position();
-        target.put(at, fields, from, to - from);
+        target.put(at, fields.bytes(), from, to - from);
         target.position(at + to - from);
-    }
-
-    private ByteBuffer room(int bytes) {
-        if (fields.remaining() < bytes) {
-            ByteBuffer larger = ByteBuffer.allocate(Math.max(fields.capacity() * 2, fields.position() + bytes))
-                    .order(ByteOrder.LITTLE_ENDIAN);
-            larger.put(fields.flip());
-            fields = larger;
-        }
-        length += bytes;
-        return fields;
     }
 }

@@ -1,7 +1,5 @@
 package org.consort.spi.protocol;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,10 +44,10 @@ public final class MemberCodec {
 
     /** Appends a member. */
     public static void write(Frame frame, Member member) {
-        frame.putInt(member.ordinal());
-        writeId(frame, member.id());
-        writeTexts(frame, member.addresses());
-        writeTexts(frame, member.properties());
+        frame.putInt(member.ordinal())
+                .putId(member.id())
+                .putTexts(member.addresses())
+                .putTexts(member.properties());
     }
 
     /**
@@ -62,24 +60,5 @@ public final class MemberCodec {
         MemberId id = in.getId();
         Map<String, String> addresses = in.getTexts();
         return new Member(ordinal, id, addresses, in.getTexts());
-    }
-
-    /** Appends a member's identity; {@link ByteReader#getId} reads it. */
-    public static void writeId(Frame frame, MemberId id) {
-        writeText(frame, id.name());
-        frame.putLong(id.incarnation());
-    }
-
-    private static void writeTexts(Frame frame, Map<String, String> texts) {
-        frame.putInt(texts.size());
-        for (Map.Entry<String, String> text : texts.entrySet()) {
-            writeText(frame, text.getKey());
-            writeText(frame, text.getValue());
-        }
-    }
-
-    private static void writeText(Frame frame, String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        frame.putInt(bytes.length).putCopy(ByteBuffer.wrap(bytes));
     }
 }

@@ -72,7 +72,7 @@ final class LogRecords {
 
     private static void writeTerm(Frame record, TermState term) {
         record.putLong(term.number()).putByte(term.vote().isPresent() ? 1 : 0);
-        term.vote().ifPresent(vote -> MemberCodec.writeId(record, vote));
+        term.vote().ifPresent(vote -> record.putId(vote));
     }
 
     static void readTerm(ByteReader in, TermState into) {

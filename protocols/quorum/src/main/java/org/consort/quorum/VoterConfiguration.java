@@ -7,7 +7,6 @@ import org.consort.Member;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
-import org.consort.spi.protocol.MemberCodec;
 
 /**
  * The voters of the group. A joint configuration (§4.3) needs a quorum of the voters and one of the former voters.
@@ -115,7 +114,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
         frame.putInt(voters.size());
         for (Voter voter : voters) {
             frame.putInt(voter.ordinal());
-            MemberCodec.writeId(frame, voter.id());
+            frame.putId(voter.id());
         }
     }
 

@@ -43,6 +43,8 @@ final class BarrierCallers {
 
     /** The tokens of callers that have given up, but that the barrier may still count. The latest come first. */
     List<Long> givenUp(String barrier) {
+        // This asks each future. A callback could keep a list, but the caller's own callbacks run first, and may arrive
+        // again.
         return byBarrier.getOrDefault(barrier, Map.of()).values().stream()
                 .filter(caller -> caller.future().isDone())
                 .map(Caller::token)
