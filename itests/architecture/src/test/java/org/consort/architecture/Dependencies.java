@@ -8,10 +8,14 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.EvaluationResult;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -66,6 +70,71 @@ final class Dependencies {
                 .allowEmptyShould(false)
                 .evaluate(classes);
         return result.getFailureReport().getDetails();
+    }
+
+    /**
+     * Uses of a package by one that is below it, and packages that are in no layer.
+     *
+     * @param layers names of packages, from the bottom up
+     */
+    static Set<String> upwards(JavaClasses classes, List<String> layers) {
+        Set<String> wrong = new TreeSet<>();
+        uses(classes).forEach((user, used) -> {
+            int layer = layers.indexOf(packageOf(user));
+            if (layer < 0) {
+                wrong.add(packageOf(user) + " is in no layer");
+            }
+            used.stream()
+                    .filter(other -> layer >= 0 && layers.indexOf(packageOf(other)) > layer)
+                    .forEach(other -> wrong.add(user + " uses " + other));
+        });
+        return wrong;
+    }
+
+    /** Sets of more than {@code limit} classes that all depend on each other, directly or not. */
+    static Set<Set<String>> classCycles(JavaClasses classes, int limit) {
+        Map<String, Set<String>> uses = uses(classes);
+        Map<String, Set<String>> reached = new HashMap<>();
+        uses.keySet().forEach(type -> reached.put(type, reachable(type, uses)));
+        Set<Set<String>> cycles = new HashSet<>();
+        reached.forEach((type, others) -> {
+            Set<String> cycle = new TreeSet<>(others);
+            cycle.removeIf(other -> !reached.get(other).contains(type));
+            if (cycle.size() > limit) {
+                cycles.add(cycle);
+            }
+        });
+        return cycles;
+    }
+
+    private static Set<String> reachable(String from, Map<String, Set<String>> uses) {
+        Set<String> found = new HashSet<>(Set.of(from));
+        Deque<String> next = new ArrayDeque<>(found);
+        while (!next.isEmpty()) {
+            uses.get(next.remove()).stream().filter(found::add).forEach(next::add);
+        }
+        return found;
+    }
+
+    /** Which of these classes each one uses, by name. A nested class counts as the class of its file. */
+    static Map<String, Set<String>> uses(JavaClasses classes) {
+        Map<String, Set<String>> uses = new TreeMap<>();
+        classes.forEach(type -> uses.put(topLevel(type), new TreeSet<>()));
+        for (JavaClass type : classes) {
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> topLevel(dependency.getTargetClass().getBaseComponentType()))
+                    .filter(other -> uses.containsKey(other) && !other.equals(topLevel(type)))
+                    .forEach(uses.get(topLevel(type))::add);
+        }
+        return uses;
+    }
+
+    private static String topLevel(JavaClass type) {
+        return type.getName().replaceFirst("\\$.*", "");
+    }
+
+    private static String packageOf(String type) {
+        return type.substring(0, type.lastIndexOf('.'));
     }
 
     private static final class ByPackage implements SliceAssignment {

@@ -11,9 +11,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.GroupSettings;
+import org.consort.Member;
+import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
-import org.consort.host.GroupContext.GroupExecutors;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.context.GroupContext;
+import org.consort.host.context.GroupContext.GroupExecutors;
+import org.consort.host.context.GroupStatus;
+import org.consort.host.context.HostSettings;
+import org.consort.host.context.RecoveryNotes;
+import org.consort.host.context.SeedSources;
 import org.consort.host.metrics.GroupCounters;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.GroupModules;
@@ -24,6 +33,7 @@ import org.consort.host.runtime.Callbacks;
 import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.JvmEnvironment;
 import org.consort.host.security.GroupSecurity;
+import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
@@ -75,7 +85,7 @@ public final class ConsortNode implements Node {
                 throw new IllegalStateException("node " + name() + " already takes part in group " + group.name());
             }
             Request request = request(group, own);
-            hosted = new HostedGroup(name(), g -> around(g, request), this::left);
+            hosted = new HostedGroup(context(request), this::left);
             groups.put(group.name(), hosted);
         }
         hosted.begin();
@@ -92,10 +102,10 @@ public final class ConsortNode implements Node {
     }
 
     private Request request(GroupSettings group, ModelFactory... own) {
-        ProtocolFactory protocol = GroupStartup.protocol(group, modules);
+        ProtocolFactory protocol = protocol(group, modules);
         List<ModelFactory> models = models(group, own);
         HostSettings checked = HostSettings.of(group, prefixes(models));
-        GroupStartup.checkProtocol(group, checked, protocol);
+        checkProtocol(group, checked, protocol);
         GroupCounters counters = new GroupCounters();
         GroupSecurity security =
                 GroupSecurity.read(group.name(), name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
@@ -106,6 +116,35 @@ public final class ConsortNode implements Node {
         return new Request(group, checked, models, new Protection(counters, security));
     }
 
+    /**
+     * Finds the configured protocol. Without it, its settings would seem to be unknown.
+     *
+     * @throws IllegalArgumentException if it is not installed
+     */
+    static ProtocolFactory protocol(GroupSettings asked, ModuleRegistry modules) {
+        return modules.protocol(asked.protocol())
+                .orElseThrow(() -> new IllegalArgumentException("group " + asked.name() + ": there is no protocol '"
+                        + asked.protocol() + "'; installed are " + modules.protocolTypes()
+                        + ". If the name is right, its module is missing"));
+    }
+
+    /**
+     * Checks that this node could found the group, so that a typing error is found now, and not when all other nodes
+     * are down.
+     *
+     * @throws IllegalArgumentException if the protocol refuses its settings
+     */
+    static void checkProtocol(GroupSettings asked, HostSettings checked, ProtocolFactory factory) {
+        Member founder = new Member(0, new MemberId("founder", 1), Map.of(), Map.of());
+        factory.validate(
+                protocolSettings(asked),
+                new View(1, 1, 1, checked.policy(), checked.staticMembers(), 1, List.of(founder)));
+    }
+
+    private static Settings protocolSettings(GroupSettings asked) {
+        return new Settings("group " + asked.name(), asked.settings()).under(asked.protocol());
+    }
+
     /** A request to join a group, with the group's checked settings and its models. */
     private record Request(
             GroupSettings group, HostSettings checked, List<ModelFactory> models, Protection protection) {}
@@ -113,7 +152,7 @@ public final class ConsortNode implements Node {
     /** A group's security, and the counters that it reports to. */
     private record Protection(GroupCounters counters, GroupSecurity security) {}
 
-    private GroupContext around(HostedGroup hosted, Request request) {
+    private GroupContext context(Request request) {
         String group = request.group().name();
         HostSettings.Bounds bounds = request.checked().bounds();
         String prefix = "consort-" + group;
@@ -123,8 +162,21 @@ public final class ConsortNode implements Node {
                 environment.executor(prefix + "-records"),
                 environment.pool(prefix + "-worker", bounds.workers()),
                 environment.executor(prefix + "-storage"));
+        GroupSettings asked = request.group();
+        ProtocolStack stack = new ProtocolStack(
+                asked.protocol(),
+                request.protection().security().configured(asked.transport()),
+                protocolSettings(asked).values());
+        MemberId self = HostedGroup.nextIdentity(name(), 0, environment);
         return new GroupContext(
-                hosted,
+                new GroupStatus(
+                        group,
+                        self,
+                        stack,
+                        executors.callbacks(),
+                        request.protection().counters()),
+                new RecoveryNotes(),
+                request.checked().rejoinBackoff(),
                 request.checked(),
                 request.group(),
                 environment,
@@ -223,7 +275,7 @@ public final class ConsortNode implements Node {
      * @throws IllegalArgumentException if one of them is no address
      */
     public static void seeds(Group group, List<String> seeds) {
-        Discovery.fault(seeds).ifPresent(fault -> {
+        SeedSources.fault(seeds).ifPresent(fault -> {
             throw new IllegalArgumentException("group " + group.name() + ": " + fault);
         });
         if (group instanceof HostedGroup hosted) {
@@ -241,7 +293,7 @@ public final class ConsortNode implements Node {
     /** Whether this node's member is leaving by itself, to join again with the group's state. Group's thread. */
     public static boolean isLeavingToRejoin(Group group) {
         return group instanceof HostedGroup hosted
-                && hosted.local().filter(member -> member.ejection.isUnderWay()).isPresent();
+                && hosted.local().filter(member -> member.context().isEjected()).isPresent();
     }
 
     /**
@@ -251,8 +303,9 @@ public final class ConsortNode implements Node {
     public void announcePause(long mostNanos) {
         synchronized (groups) {
             groups.values()
-                    .forEach(group ->
-                            group.local().ifPresent(local -> local.execute(() -> local.announcePause(mostNanos))));
+                    .forEach(group -> group.local()
+                            .ifPresent(local -> local.context()
+                                    .execute(() -> local.updates().transport().announcePause(mostNanos))));
         }
     }
 

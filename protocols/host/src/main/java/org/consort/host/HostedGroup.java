@@ -1,20 +1,19 @@
 package org.consort.host;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.Force;
 import org.consort.Group;
+import org.consort.Group.State;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
@@ -25,19 +24,23 @@ import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.StackChangeResult;
 import org.consort.View;
-import org.consort.host.metrics.BlockedClock;
-import org.consort.host.metrics.FlightRecorder;
+import org.consort.host.context.GroupContext;
+import org.consort.host.context.GroupStatus;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.RejoinBackoff;
+import org.consort.host.member.LocalMember;
+import org.consort.host.member.MemberChannelHandler;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.GroupModels;
 import org.consort.host.network.CrossThreadHandler;
 import org.consort.host.network.TransportAddress;
-import org.consort.host.peers.RejoinBackoff;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.runtime.Environment;
-import org.consort.host.runtime.Listeners;
-import org.consort.host.security.GroupSecurity;
 import org.consort.host.security.SecurityLevel;
+import org.consort.host.state.RetainedState;
+import org.consort.host.update.BundleUpdates;
 import org.consort.host.wire.Entries;
+import org.consort.spi.Settings;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
 import org.consort.spi.transport.Transport;
@@ -49,68 +52,55 @@ import org.slf4j.LoggerFactory;
  * What a user holds of a group, across the incarnations of this node's member. Any thread; what members report comes from the group's
  * thread.
  */
-final class HostedGroup implements Group {
+final class HostedGroup implements Group, LocalMember.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
-    private static final long LONGEST_WAIT_FACTOR = 30;
+
     private static final long RETRY_NANOS = 100_000_000L;
 
-    /** What users see. Both values change together. */
-    private record Status(State state, String why) {}
-
-    private final String nodeName;
     private final GroupContext host;
+    private final GroupStatus status;
+    private final RetainedState retained;
     private final GroupModels models;
     private final RejoinBackoff ejections;
     private final BundleUpdates updates;
-    private final Listeners listeners = new Listeners();
+
     private final Consumer<HostedGroup> whenLeft;
-    private final CompletableFuture<View> joined;
+
     private final CompletableFuture<Void> left;
-    private volatile Status status = new Status(State.JOINING, "the node has only begun to look for the group");
-    private volatile MemberId self;
-    private long latestKnown;
+
     private volatile @Nullable LocalMember local;
-    private volatile @Nullable View view;
-    private volatile long epoch;
-    private volatile ProtocolStack stack;
-    private volatile String transport;
+
     private final StackRequests stackRequests = new StackRequests(
             this::stateDetail,
             task -> callbacks().execute(task),
             () -> callbacks().future());
     private volatile boolean leaving;
     private volatile List<String> seeds;
-    final RecoveryNotes notes = new RecoveryNotes();
-    final RetainedState retained;
-    /** Sponsors count exclusions too, but they can't always tell one from a voluntary leave. Group's thread. */
-    final RejoinBackoff exclusions;
-
-    private volatile Map<String, String> protocolStatistics = Map.of();
-    final BlockedClock blocked;
 
     /**
      * Makes a group that does nothing until {@link #begin}.
      *
      * @throws IllegalArgumentException if a model refuses its settings
      */
-    HostedGroup(String nodeName, GroupContext.Maker contextMaker, Consumer<HostedGroup> whenLeft) {
-        this.nodeName = nodeName;
-        this.host = contextMaker.create(this);
-        this.retained = new RetainedState(this, host);
-        this.blocked = new BlockedClock(host.asked().name());
+    HostedGroup(GroupContext host, Consumer<HostedGroup> whenLeft) {
+        this.host = host;
+        this.status = host.status();
+        this.retained = new RetainedState(host);
         this.whenLeft = whenLeft;
-        this.self = nextIdentity(0);
-        long firstWait = host.settings().timing().backoffNanos();
-        this.ejections = new RejoinBackoff(firstWait, LONGEST_WAIT_FACTOR * firstWait);
-        this.exclusions = new RejoinBackoff(firstWait, LONGEST_WAIT_FACTOR * firstWait);
-        this.joined = callbacks().future();
+        this.ejections = host.settings().rejoinBackoff();
         this.left = callbacks().future();
-        this.transport = host.path();
         this.seeds = host.asked().seeds();
-        this.stack = GroupStartup.stack(host);
-        this.updates = new BundleUpdates(this, host);
-        this.models = GroupStartup.models(this, host);
+        try {
+            this.models = GroupModels.of(
+                    host.modules().takeAbstractions(),
+                    new Settings("group " + name(), host.asked().settings()),
+                    this);
+        } catch (RuntimeException e) {
+            host.executors().close();
+            throw e;
+        }
+        this.updates = new BundleUpdates(host, models, () -> local().map(LocalMember::updates));
     }
 
     /** Starts the first member. */
@@ -121,21 +111,17 @@ final class HostedGroup implements Group {
         if (JoinReminder.isNeeded()) {
             new JoinReminder(this, host.environment(), System.err).begin();
         }
+        var unused = status.joined().thenRun(() -> JvmWarmup.of(host.modules(), host.environment()));
         openMember(List.of());
     }
 
-    /** The next incarnation has to be greater than this one, whatever the clock says. Group's thread. */
-    void exceed(long incarnation) {
-        latestKnown = Math.max(latestKnown, incarnation);
-    }
-
-    private MemberId nextIdentity(long after) {
-        Environment environment = host.environment();
+    /** The identity of a node's next member. Its incarnation is greater than {@code after}. */
+    static MemberId nextIdentity(String node, long after, Environment environment) {
         // If the clock was set back and the disk is full, this node does not know its last incarnations: random numbers
         // keep it from using one of them again.
         long random = environment.random() & 0xffff;
         long drawn = environment.wallClockMillis() << 16 | random;
-        return new MemberId(nodeName, Math.max(after + 1 + random, drawn));
+        return new MemberId(node, Math.max(after + 1 + random, drawn));
     }
 
     private void openMember(Collection<String> learned) {
@@ -146,141 +132,72 @@ final class HostedGroup implements Group {
         if (updates.delay(() -> openMember(learned))) {
             return;
         }
-        String on = transport;
+        String on = status.transport();
         try {
             Transport over = host.modules().transport(on);
             TransportAddress own = new TransportAddress(on, over.address());
             over.open(
-                    GroupStartup.channel(host, self),
-                    new CrossThreadHandler(new MemberChannelHandler(host, self, own, learned)));
+                    host.channelRequest(self()),
+                    new CrossThreadHandler(new MemberChannelHandler(host, this, own, learned)));
         } catch (RuntimeException e) {
             if (!host.modules().openTransports(SecurityLevel.security(on)).containsKey(on)) {
-                transport = host.path();
+                status.runsOn(host.path());
             }
             // Most often, the channel of the previous incarnation is not quite closed yet.
-            state(State.JOINING, "the transport opens no channel: " + e.getMessage() + "; trying again");
-            LOG.info("group={} member={} opens no channel, tries again: {}", name(), self, e.toString());
+            status.state(State.JOINING, "the transport opens no channel: " + e.getMessage() + "; trying again");
+            LOG.info("group={} member={} opens no channel, tries again: {}", name(), self(), e.toString());
             host.environment().after(RETRY_NANOS, () -> openMember(learned));
         }
     }
 
     // ---- what a member reports
 
-    void began(LocalMember begun) {
+    @Override
+    public Group group() {
+        return this;
+    }
+
+    @Override
+    public RetainedState retained() {
+        return retained;
+    }
+
+    @Override
+    public void began(LocalMember begun) {
         local = begun;
         if (leaving) {
-            begun.leave.begin();
+            begun.leave();
         } else {
-            updates.check(begun);
+            updates.check(begun.context());
         }
     }
 
-    void entered(LocalMember begun, View first, ProtocolStack on) {
-        epoch = begun.epochs.number();
-        stack = on;
-        view = first;
-        notes.wasWith(List.of());
-        status = new Status(State.ACTIVE, "");
-        begun.epochs.protocol().ifPresent(runs -> statistics(runs.statistics()));
-        FlightRecorder.view(name(), first);
-        if (!joined.isDone()) {
-            JvmWarmup.of(host.modules(), host.environment());
-        }
-        callbacks().execute(() -> {
-            listeners.view(first);
-            listeners.state(State.ACTIVE, "");
-            joined.complete(first);
-        });
-    }
-
-    /** Name of the transport that the group runs on, or on which this node looks for it. */
-    String transport() {
-        return transport;
-    }
-
-    /** The next incarnation looks for the group on this transport. */
-    void runsOn(String other) {
-        if (!transport.equals(other)) {
-            LOG.info("group={} transport={} instead-of={}", name(), other, transport);
-        }
-        transport = other;
-    }
-
-    /** The members of the view are reached over another transport from now on. */
-    void moved(View same, String over) {
-        runsOn(over);
-        view = same;
-    }
-
-    void restacked(ProtocolStack on, long begun) {
-        stack = on;
-        epoch = begun;
-        local().flatMap(of -> of.epochs.protocol()).ifPresent(runs -> statistics(runs.statistics()));
-        ProtocolStack shown = GroupSecurity.outer(on);
-        callbacks().execute(() -> listeners.each(l -> l.onStack(shown, begun)));
-    }
-
-    void installed(View next) {
-        view = next;
-        FlightRecorder.view(name(), next);
-        callbacks().execute(() -> listeners.view(next));
-    }
-
-    void state(State state, String why) {
-        State before = status.state();
-        if (before == State.LEFT) {
-            return;
-        }
-        boolean same = before == state && status.why().equals(why);
-        status = new Status(state, why);
-        local().ifPresent(of -> blocked.turn(state == State.BLOCKED, why, of.now()));
-        if (before != state || state == State.ACTIVE && !same) {
-            callbacks().execute(() -> listeners.state(state, why));
-        }
-        if (!same && state == State.JOINING) {
-            LOG.info("group={} member={} state=joining why=\"{}\"", name(), self, why);
-        }
-    }
-
-    void diverged(Path file, long entries) {
-        LOG.warn("CONSORT-H204 group={} divergence={} entries={}", name(), file, entries);
-        callbacks().execute(() -> listeners.each(l -> l.onDivergence(file, entries)));
-    }
-
-    void suspected(MemberId member, boolean suspected, String why) {
-        callbacks().execute(() -> listeners.each(l -> l.onSuspicion(member, suspected, why)));
-    }
-
-    /** The protocol's statistics: reported when it begins, and about once a second. */
-    void statistics(Map<String, String> ofProtocol) {
-        host.counters().leader(ofProtocol.getOrDefault(stack.protocol() + ".leader", "none"));
-        protocolStatistics = ofProtocol;
-    }
-
-    void ended(LocalMember.End end, String why, List<String> learned, long nowNanos) {
-        blocked.turn(false, "", nowNanos);
+    @Override
+    public void ended(End end, String why, List<String> learned, long nowNanos) {
+        status.ended(nowNanos);
         local = null;
         stackRequests.giveUp(why);
         switch (end) {
             case LEFT -> end(why);
             case FAILED -> end(why + ". This node stays out of the group until it is restarted, or joins again");
             case EXCLUDED -> {
-                exclusions.fell(nodeName, nowNanos);
+                host.exclusions().fell(self().name(), nowNanos);
                 rejoin(why, learned, 0);
             }
             case DIVERGED, RENEWED, MOVED -> rejoin(why, learned, 0);
             case EJECTED -> {
-                ejections.fell(nodeName, nowNanos);
-                rejoin(why, learned, ejections.waitNanos(nodeName, nowNanos));
+                ejections.fell(self().name(), nowNanos);
+                rejoin(why, learned, ejections.waitNanos(self().name(), nowNanos));
             }
         }
     }
 
     private void rejoin(String why, List<String> learned, long waitNanos) {
         host.counters().add(Count.LIVES_ENDED);
-        self = nextIdentity(Math.max(latestKnown, self.incarnation()));
+        status.reincarnate(nextIdentity(
+                self().name(), Math.max(host.notes().latestIncarnation(), self().incarnation()), host.environment()));
         String when = waitNanos == 0 ? "" : " in " + waitNanos / 1_000_000 + " ms, since this happens again and again";
-        state(State.JOINING, why + "; rejoining as " + self + when);
+        status.state(State.JOINING, why + "; rejoining as " + self() + when);
         host.environment().after(waitNanos, () -> openMember(learned));
     }
 
@@ -292,7 +209,7 @@ final class HostedGroup implements Group {
         if (of == null) {
             end(why);
         } else {
-            of.finish(LocalMember.End.LEFT, why);
+            of.context().finish(End.LEFT, why);
         }
     }
 
@@ -300,29 +217,30 @@ final class HostedGroup implements Group {
         if (status.state() == State.LEFT) {
             return;
         }
-        state(State.LEFT, why);
+        status.state(State.LEFT, why);
         retained.discard();
         whenLeft.accept(this);
         // Another node with this name can open the files when the last one is written.
         host.executors()
                 .storage()
                 .execute(() -> callbacks().execute(() -> {
-                    joined.completeExceptionally(
-                            new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "group " + name() + ": " + why));
+                    status.joined()
+                            .completeExceptionally(new NotExecutedException(
+                                    Outcome.Reason.NOT_A_MEMBER, "group " + name() + ": " + why));
                     left.complete(null);
                     host.executors().close();
                 }));
     }
 
-    /** Where this node looks for the group, and for others of the same name. */
-    List<String> seeds() {
+    @Override
+    public List<String> seeds() {
         return seeds;
     }
 
     /** See {@link ConsortNode#seeds}. */
     void seeds(List<String> changed) {
         seeds = List.copyOf(changed);
-        local().ifPresent(of -> of.execute(() -> of.joiner.discovery.follow(seeds)));
+        local().ifPresent(of -> of.context().execute(() -> of.changeSeeds(seeds)));
     }
 
     /** See {@link ConsortNode#hasLastCopy}. */
@@ -335,15 +253,8 @@ final class HostedGroup implements Group {
             return false;
         }
         CompletableFuture<Boolean> onlyHere = new CompletableFuture<>();
-        of.execute(() -> onlyHere.complete(of.hasLastCopy()));
+        of.context().execute(() -> onlyHere.complete(of.state().hasLastCopy()));
         return onlyHere.completeOnTimeout(true, 1, TimeUnit.SECONDS).join();
-    }
-
-    /** Names of the nodes that may have the group's state, and have to say that they have not before this node founds the group or continues alone. */
-    Set<String> mayHaveState() {
-        Set<String> names = new TreeSet<>(notes.others());
-        names.addAll(retained.others());
-        return names;
     }
 
     /** How long leaving may take at most. */
@@ -361,10 +272,6 @@ final class HostedGroup implements Group {
         return callbacks().isCurrentThread();
     }
 
-    Listeners listeners() {
-        return listeners;
-    }
-
     /** Completes when this node has left the group. */
     CompletableFuture<Void> left() {
         return left;
@@ -379,7 +286,7 @@ final class HostedGroup implements Group {
 
     @Override
     public MemberId self() {
-        return self;
+        return status.self();
     }
 
     @Override
@@ -389,47 +296,44 @@ final class HostedGroup implements Group {
 
     @Override
     public String stateDetail() {
-        return status.why();
+        return status.stateDetail();
     }
 
     @Override
     public View view() {
-        View installed = view;
-        if (installed == null) {
-            throw new IllegalStateException("group " + name() + " has installed no view here yet: " + stateDetail()
-                    + "; wait for it with group.joined().join()");
-        }
-        return installed;
+        return status.view()
+                .orElseThrow(() -> new IllegalStateException("group " + name() + " has installed no view here yet: "
+                        + stateDetail() + "; wait for it with group.joined().join()"));
     }
 
     @Override
     public long epoch() {
-        return epoch;
+        return status.epoch();
     }
 
     @Override
     public ProtocolStack stack() {
-        return GroupSecurity.outer(stack);
+        return status.stack();
     }
 
     @Override
     public CompletableFuture<StackChangeResult> changeStack(ProtocolStack wanted) {
-        return view == null
+        return !status.hasJoined()
                 ? ValueFuture.failed(notAMember())
-                : ValueFuture.of(stackRequests.ask(
-                        wanted, () -> local, (of, outcome) -> of.stackChange.propose(wanted, outcome)));
+                : ValueFuture.of(
+                        stackRequests.ask(wanted, () -> local, (of, outcome) -> of.changeStack(wanted, outcome)));
     }
 
     @Override
     public CompletableFuture<StackChangeResult> changeStack(ProtocolStack wanted, Force force) {
         Objects.requireNonNull(force, "force");
         return ValueFuture.of(
-                stackRequests.ask(wanted, () -> local, (of, outcome) -> of.forcedChange.begin(wanted, force, outcome)));
+                stackRequests.ask(wanted, () -> local, (of, outcome) -> of.forceStack(wanted, force, outcome)));
     }
 
     @Override
     public CompletableFuture<View> joined() {
-        return joined.copy();
+        return status.joined().copy();
     }
 
     @Override
@@ -444,27 +348,25 @@ final class HostedGroup implements Group {
 
     private CompletableFuture<Receipt> submit(int target, ByteBuffer payload, Delivery level) {
         LocalMember to = local;
-        return to == null || view == null
-                ? ValueFuture.failed(notAMember())
-                : to.submissions.submitMessage(target, payload, level);
+        return to == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : to.submit(target, payload, level);
     }
 
     @Override
     public CompletableFuture<Receipt> readPoint() {
         LocalMember of = local;
-        return of == null || view == null ? ValueFuture.failed(notAMember()) : ValueFuture.of(of.reads.point());
+        return of == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : ValueFuture.of(of.readPoint());
     }
 
     private Outcome.Failure<?> notAMember() {
-        return view == null
+        return !status.hasJoined()
                 ? Model.notJoined(this)
                 : new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, stateDetail());
     }
 
     @Override
     public Registration listen(GroupListener listener) {
-        Registration registration = listeners.add(listener);
-        callbacks().complete(() -> listeners.catchUp(listener));
+        Registration registration = status.listeners().add(listener);
+        callbacks().complete(() -> status.listeners().catchUp(listener));
         return registration;
     }
 
@@ -478,7 +380,8 @@ final class HostedGroup implements Group {
         }));
     }
 
-    GroupModels models() {
+    @Override
+    public GroupModels models() {
         return models;
     }
 
@@ -492,7 +395,14 @@ final class HostedGroup implements Group {
 
     @Override
     public Map<String, String> statistics() {
-        return GroupStartup.statistics(this, host, protocolStatistics, Optional.ofNullable(view));
+        Map<String, String> all = new TreeMap<>();
+        host.describe(all);
+        local().ifPresent(member -> member.describe(all));
+        all.put("retained.index", String.valueOf(retained.index()));
+        if (retained.index() > 0) {
+            all.put("last.copy", "true");
+        }
+        return all;
     }
 
     @Override
@@ -503,7 +413,7 @@ final class HostedGroup implements Group {
         leaving = true;
         LocalMember of = local;
         if (of != null) {
-            of.execute(of.leave::begin);
+            of.context().execute(of::leave);
         }
         // The transport may have been removed together with the thread that would leave gracefully.
         host.environment().after(leaveLimitNanos(), () -> abandon("left without its thread's help"));

@@ -9,6 +9,7 @@ import java.util.ServiceLoader;
 import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.host.context.HostSettings;
 import org.consort.host.modules.HostModules;
 import org.consort.host.modules.ModuleRegistry;
 import org.consort.host.modules.StaticModuleRegistry;
@@ -43,10 +44,10 @@ public final class JvmNodeFactory implements NodeFactory {
         ModuleRegistry modules = new StaticModuleRegistry(
                 new NodeSettings("check", Map.of(), Map.of()),
                 new HostModules(List.of(), load(ProtocolFactory.class), load(ModelFactory.class)));
-        ProtocolFactory protocol = GroupStartup.protocol(group, modules);
+        ProtocolFactory protocol = ConsortNode.protocol(group, modules);
         List<String> prefixes = new ArrayList<>(modules.protocolTypes());
         modules.abstractions().forEach(model -> prefixes.add(model.name()));
-        GroupStartup.checkProtocol(group, HostSettings.of(group, prefixes), protocol);
+        ConsortNode.checkProtocol(group, HostSettings.of(group, prefixes), protocol);
     }
 
     /** A directory that only this user can change. Everybody can create one of this name. */

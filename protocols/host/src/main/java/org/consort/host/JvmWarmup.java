@@ -16,6 +16,7 @@ import org.consort.host.epochs.EpochListener;
 import org.consort.host.epochs.Epochs;
 import org.consort.host.epochs.FrameOrigin;
 import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.member.PeerLoss;
 import org.consort.host.metrics.FlightRecorder;
 import org.consort.host.modules.GroupModules;
 import org.consort.host.network.NetworkPath;

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
+import org.consort.host.member.LocalMember;
 import org.consort.host.security.SecurityLevel;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +84,7 @@ final class StackRequests {
         }
         open.add(outcome);
         var unused = outcome.whenComplete((done, failure) -> open.remove(outcome));
-        of.execute(() -> request.accept(of, outcome));
+        of.context().execute(() -> request.accept(of, outcome));
         if (now.local() != of) {
             // The member is ending or has ended. Its open requests may have been answered before this one was among
             // them.

@@ -110,7 +110,7 @@ class FailureTest {
         MemberId first = cluster.group("c").self();
         cluster.transport("c").pause();
         cluster.awaitTogether("a", "b");
-        ((HostedGroup) cluster.group("c")).local().orElseThrow().membership.excluded("as a protocol reports it");
+        ((HostedGroup) cluster.group("c")).local().orElseThrow().state().excluded("as a protocol reports it");
         cluster.transport("c").resume();
 
         String log = logOf(() -> cluster.network.await(

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.MemberId;
+import org.consort.host.member.LocalMember;
 import org.consort.host.runtime.JvmDisk;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -397,7 +398,7 @@ class GroupIdentityTest {
         cluster.awaitTogether("a", "b", "d");
 
         LocalMember d = ((HostedGroup) cluster.group("d")).local().orElseThrow();
-        assertEquals(Set.of("a", "b", "c"), d.otherNames());
+        assertEquals(Set.of("a", "b", "c"), d.state().otherNames());
     }
 
     /** The node whose name comes first would found the group, but can't. */

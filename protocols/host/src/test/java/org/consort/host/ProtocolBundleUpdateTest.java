@@ -15,6 +15,7 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
+import org.consort.host.member.LocalMember;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
 
@@ -140,7 +141,7 @@ class ProtocolBundleUpdateTest {
         CompletableFuture<Outcome<StackChangeResult>> changed = Outcome.of(
                 cluster.group("a").changeStack(ProtocolStack.of("sequencer").with("window", "3")));
         LocalMember local = ((HostedGroup) cluster.group("b")).local().orElseThrow();
-        cluster.network.await("b's vote", () -> local.epochs.prepared().isPresent());
+        cluster.network.await("b's vote", () -> local.state().vote().pending().isPresent());
         assertFalse(changed.isDone());
         // The group has not been told yet.
         ProtocolFactory old = cluster.modules.get("b").protocols.remove(0);

@@ -9,6 +9,8 @@ import java.util.Set;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.state.RetainedState;
 import org.consort.host.wire.JoinRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ class RemainingCopiesTest {
         cluster.network.cutBoth("at-a", "at-b");
         cluster.network.cutBoth("at-a", "at-c");
         cluster.network.await("a waits", () -> cluster.group("a").state() == Group.State.BLOCKED);
-        copies = ((HostedGroup) cluster.group("a")).local().orElseThrow().remainingCopies;
+        copies = ((HostedGroup) cluster.group("a")).local().orElseThrow().remainingCopies();
     }
 
     /** A node may have asked, joined a member that is out of reach, and be the only one with its state now. Its request was on the way for long. */

@@ -122,7 +122,9 @@ class RetainedStateTest {
 
         assertEquals(
                 List.of(true),
-                c.notes.reports().stream().map(CrashReport::isRetained).toList());
+                c.local().orElseThrow().context().notes().reports().stream()
+                        .map(CrashReport::isRetained)
+                        .toList());
     }
 
     /** Forcing the group would leave the other node out for good, although only a setting is wrong. */

@@ -64,6 +64,9 @@ public final class StackVote {
     /** Name of the member that has proposed it. */
     private String origin = "";
 
+    /** The change that all members have agreed to, until it is carried out.  */
+    private Optional<Decision.Change> decided = Optional.empty();
+
     private final Set<Integer> agreed = new TreeSet<>();
     private final Map<Integer, String> endpoints = new TreeMap<>();
 
@@ -79,6 +82,9 @@ public final class StackVote {
      * @return the decision, if there is one at once
      */
     public Optional<Decision> proposed(StackEntry.Proposal proposal, String by, ProtocolStack present) {
+        if (decided.isPresent()) {
+            return refusal(proposal.token(), "a change to " + decided.get().stack() + " is being made; try again");
+        }
         if (pending.isPresent()) {
             return refusal(proposal.token(), "a change to " + pending.get().stack() + " is under way; try again");
         }
@@ -127,7 +133,21 @@ public final class StackVote {
         }
         StackEntry.Proposal carried = pending.get();
         pending = Optional.empty();
-        return Optional.of(new Decision.Change(carried.token(), carried.stack(), Map.copyOf(endpoints)));
+        Decision.Change change = new Decision.Change(carried.token(), carried.stack(), Map.copyOf(endpoints));
+        decided = Optional.of(change);
+        return Optional.of(change);
+    }
+
+    /** The change that was decided and not carried out yet. */
+    public Optional<Decision.Change> decided() {
+        return decided;
+    }
+
+    /** Returns that change to the caller who carries it out, and clears it. */
+    public Optional<Decision.Change> takeDecided() {
+        Optional<Decision.Change> change = decided;
+        decided = Optional.empty();
+        return change;
     }
 
     /** Asks all members again: new ones have not answered yet, and the remaining ones must be able to run the stack without those that left. */
@@ -140,6 +160,7 @@ public final class StackVote {
 
     /** Drops the proposal. */
     public void forget() {
+        decided = Optional.empty();
         pending = Optional.empty();
         agreed.clear();
         endpoints.clear();

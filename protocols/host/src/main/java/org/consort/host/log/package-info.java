@@ -1,7 +1,7 @@
 /**
- * What keeps the log exact at one member: duplicate removal and the reassembly of large messages.
+ * Applies the log to the state machines of the models, once and in order, and takes snapshots of the result.
  *
- * <p>Read {@link org.consort.host.log.DuplicateFilter} first. Everything runs on the group's thread.
+ * <p>Read {@link org.consort.host.log.LogApplier} first. Everything runs on the group's thread.
  */
 @NullMarked
 package org.consort.host.log;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.consort.Group;
+import org.consort.host.log.StateMachines;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;

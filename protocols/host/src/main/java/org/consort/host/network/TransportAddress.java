@@ -1,7 +1,9 @@
 package org.consort.host.network;
 
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consort.Member;
 
 /**
  * An address on a transport, as seeds and members write it: {@code main@127.0.0.1:7800}.
@@ -19,6 +21,13 @@ public record TransportAddress(String transport, String address) {
         return named.matches()
                 ? new TransportAddress(named.group(1), named.group(2))
                 : new TransportAddress(byDefault, text);
+    }
+
+    /** The addresses of a member. */
+    public static List<TransportAddress> of(Member member) {
+        return member.addresses().entrySet().stream()
+                .map(each -> new TransportAddress(each.getKey(), each.getValue()))
+                .toList();
     }
 
     /** As text; the transport's name is left out if it is this one. */

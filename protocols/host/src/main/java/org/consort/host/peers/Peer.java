@@ -83,6 +83,12 @@ public final class Peer {
         }
     }
 
+    /** It has reported that it is in this view. */
+    public void reportedView(long line, long number) {
+        toldLine = line;
+        toldNumber = number;
+    }
+
     /** The protocol knows nothing about it. */
     public void untold() {
         toldUp = false;

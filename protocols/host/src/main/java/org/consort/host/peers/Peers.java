@@ -181,6 +181,13 @@ public final class Peers {
         }
     }
 
+    /** There is proof that a node's process has ended. */
+    public void crashed(Peer peer) {
+        peer.crashed = true;
+        peer.departed = false;
+        touch();
+    }
+
     /** Closes links that are no longer needed. */
     public void expire(long nowNanos) {
         all.values().removeIf(peer -> {

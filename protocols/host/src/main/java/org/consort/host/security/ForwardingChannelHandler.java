@@ -4,6 +4,7 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
+import org.consort.spi.transport.ChannelHandler.Refusal;
 import org.consort.spi.transport.CrashEvidence;
 
 /** Passes every event of a channel on to the next handler. A subclass overrides the events that concern it. */

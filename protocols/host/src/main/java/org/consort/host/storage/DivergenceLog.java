@@ -194,7 +194,7 @@ public final class DivergenceLog {
     }
 
     /** Where the state goes if the entries are not on file. */
-    public Path stateFile(View view) {
+    public static Path stateFile(DataDirectory directory, String group, View view) {
         return directory.path().resolve("divergence-" + group + "-" + Long.toHexString(view.line()) + ".snapshot");
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.Channel.Offer;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.GroupThread;

@@ -1,0 +1,92 @@
+package org.consort.architecture;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.consort.architecture.planted.left.Left;
+import org.consort.architecture.planted.right.Right;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Each part of the host can be read and changed alone. See {@code docs/host.md}. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HostStructureTest {
+
+    private static final String HOST = "org.consort.host";
+
+    /** From the bottom up. */
+    private static final List<String> LAYERS = Stream.of(
+                    ".runtime",
+                    ".wire",
+                    ".security",
+                    ".metrics",
+                    ".network",
+                    ".modules",
+                    ".context",
+                    ".submission",
+                    ".transfer",
+                    ".log",
+                    ".storage",
+                    ".peers",
+                    ".epochs",
+                    ".state",
+                    ".ordering",
+                    ".models",
+                    ".discovery",
+                    ".membership",
+                    ".recovery",
+                    ".join",
+                    ".merge",
+                    ".stack",
+                    ".update",
+                    ".member",
+                    "",
+                    ".osgi")
+            .map(HOST::concat)
+            .toList();
+
+    private final JavaClasses host = Repository.modules(module -> module.path().equals(Module.HOST))
+            .get(0)
+            .classes();
+
+    @Test
+    void a_package_uses_only_packages_below_it() {
+        assertEquals(Set.of(), Dependencies.upwards(host, LAYERS));
+    }
+
+    @Test
+    void no_dependency_cycle_has_more_than_five_classes() {
+        assertEquals(Set.of(), Dependencies.classCycles(host, 5));
+    }
+
+    @Test
+    void no_part_knows_the_class_that_assembles_the_parts() {
+        Set<String> users = new TreeSet<>();
+        Dependencies.uses(host).forEach((user, used) -> {
+            if (used.contains(HOST + ".member.LocalMember")) {
+                users.add(user.substring(HOST.length() + 1));
+            }
+        });
+
+        assertEquals(Set.of("ConsortNode", "HostedGroup", "StackRequests", "member.MemberChannelHandler"), users);
+    }
+
+    @Test
+    void the_rules_catch_planted_violations() {
+        JavaClasses both = new ClassFileImporter().importClasses(Left.class, Right.class);
+        String left = Left.class.getPackageName();
+        String right = Right.class.getPackageName();
+
+        assertEquals(
+                Set.of(Left.class.getName() + " uses " + Right.class.getName()),
+                Dependencies.upwards(both, List.of(left, right)));
+        assertEquals(Set.of(right + " is in no layer"), Dependencies.upwards(both, List.of(left)));
+        assertEquals(Set.of(Set.of(Left.class.getName(), Right.class.getName())), Dependencies.classCycles(both, 1));
+        assertEquals(Set.of(), Dependencies.classCycles(both, 2));
+    }
+}

@@ -1,0 +1,215 @@
+package org.consort.host.context;
+
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group.State;
+import org.consort.MemberId;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.metrics.BlockedClock;
+import org.consort.host.metrics.FlightRecorder;
+import org.consort.host.metrics.GroupCounters;
+import org.consort.host.network.MemberExecutor;
+import org.consort.host.runtime.Callbacks;
+import org.consort.host.runtime.Listeners;
+import org.consort.host.security.GroupSecurity;
+import org.consort.host.security.SecurityLevel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What users see of a group at this node, across the incarnations of its member: identity, state, view and stack. Reports each change to
+ * the users' listeners. The group's thread changes it, and any thread may read it.
+ */
+public final class GroupStatus {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
+
+    /** Both values change together. */
+    private record Status(State state, String why) {}
+
+    private final String name;
+    private final Callbacks callbacks;
+    private final GroupCounters counters;
+    private final Listeners listeners = new Listeners();
+    private final BlockedClock blocked;
+    private final CompletableFuture<View> joined;
+    private volatile Status status = new Status(State.JOINING, "the node has only begun to look for the group");
+    private volatile MemberId self;
+    private volatile @Nullable MemberExecutor member;
+    private volatile @Nullable View view;
+    private volatile long epoch;
+    private volatile ProtocolStack stack;
+    private volatile String transport;
+    private volatile Map<String, String> protocolStatistics = Map.of();
+
+    /** @param stack with which this node would found the group */
+    public GroupStatus(String name, MemberId self, ProtocolStack stack, Callbacks callbacks, GroupCounters counters) {
+        this.name = name;
+        this.self = self;
+        this.stack = stack;
+        this.transport = stack.transport();
+        this.callbacks = callbacks;
+        this.counters = counters;
+        this.blocked = new BlockedClock(name);
+        this.joined = callbacks.future();
+    }
+
+    public MemberId self() {
+        return self;
+    }
+
+    public State state() {
+        return status.state();
+    }
+
+    public String stateDetail() {
+        return status.why();
+    }
+
+    /** The last view that was installed; empty before the first one. */
+    public Optional<View> view() {
+        return Optional.ofNullable(view);
+    }
+
+    /** Whether this node has been in the view, now or before. */
+    public boolean hasJoined() {
+        return view != null;
+    }
+
+    public long epoch() {
+        return epoch;
+    }
+
+    /** The stack as users name it. */
+    public ProtocolStack stack() {
+        return GroupSecurity.outer(stack);
+    }
+
+    /** Completes when this node is in the view for the first time. */
+    public CompletableFuture<View> joined() {
+        return joined;
+    }
+
+    /** The next member has this identity. */
+    public void reincarnate(MemberId next) {
+        self = next;
+    }
+
+    /** A member has started on this executor. */
+    public void started(MemberExecutor executor) {
+        member = executor;
+    }
+
+    /** The member has ended. */
+    public void ended(long nowNanos) {
+        blocked.turn(false, "", nowNanos);
+        member = null;
+    }
+
+    /** The member is in its first view. */
+    public void entered(View first, ProtocolStack on, long inEpoch, Map<String, String> ofProtocol) {
+        epoch = inEpoch;
+        stack = on;
+        view = first;
+        status = new Status(State.ACTIVE, "");
+        statistics(ofProtocol);
+        FlightRecorder.view(name, first);
+        callbacks.execute(() -> {
+            listeners.view(first);
+            listeners.state(State.ACTIVE, "");
+            joined.complete(first);
+        });
+    }
+
+    /** Another epoch has begun. */
+    public void stackChanged(ProtocolStack on, long begun, Map<String, String> ofProtocol) {
+        stack = on;
+        epoch = begun;
+        statistics(ofProtocol);
+        ProtocolStack shown = GroupSecurity.outer(on);
+        callbacks.execute(() -> listeners.each(l -> l.onStack(shown, begun)));
+    }
+
+    /** Name of the transport that the group runs on, or on which this node looks for it. */
+    public String transport() {
+        return transport;
+    }
+
+    /** The next incarnation looks for the group on this transport. */
+    public void runsOn(String other) {
+        if (!transport.equals(other)) {
+            LOG.info("group={} transport={} instead-of={}", name, other, transport);
+        }
+        transport = other;
+    }
+
+    /** The members of the view are reached over another transport from now on. */
+    public void moved(View same, String over) {
+        runsOn(over);
+        view = same;
+    }
+
+    public void installed(View next) {
+        view = next;
+        FlightRecorder.view(name, next);
+        callbacks.execute(() -> listeners.view(next));
+    }
+
+    public void state(State state, String why) {
+        State before = status.state();
+        if (before == State.LEFT) {
+            return;
+        }
+        boolean same = before == state && status.why().equals(why);
+        status = new Status(state, why);
+        MemberExecutor clock = member;
+        if (clock != null) {
+            blocked.turn(state == State.BLOCKED, why, clock.nowNanos());
+        }
+        if (before != state || state == State.ACTIVE && !same) {
+            callbacks.execute(() -> listeners.state(state, why));
+        }
+        if (!same && state == State.JOINING) {
+            LOG.info("group={} member={} state=joining why=\"{}\"", name, self, why);
+        }
+    }
+
+    public void diverged(Path file, long entries) {
+        LOG.warn("CONSORT-H204 group={} divergence={} entries={}", name, file, entries);
+        callbacks.execute(() -> listeners.each(l -> l.onDivergence(file, entries)));
+    }
+
+    public void suspected(MemberId member, boolean suspected, String why) {
+        callbacks.execute(() -> listeners.each(l -> l.onSuspicion(member, suspected, why)));
+    }
+
+    /** The protocol's statistics: reported when it begins, and about once a second. */
+    public void statistics(Map<String, String> ofProtocol) {
+        counters.leader(ofProtocol.getOrDefault(stack.protocol() + ".leader", "none"));
+        protocolStatistics = ofProtocol;
+    }
+
+    public Listeners listeners() {
+        return listeners;
+    }
+
+    /** Adds the statistics of the protocol and of this status, by name. */
+    public void describe(Map<String, String> into) {
+        into.putAll(protocolStatistics);
+        MemberExecutor clock = member;
+        if (clock != null) {
+            into.put("blocked.ms", String.valueOf(blocked.millis(clock.nowNanos())));
+        }
+        into.put("state", state().name().toLowerCase(Locale.ROOT));
+        into.put("epoch", String.valueOf(epoch));
+        into.put("stack", stack().toString());
+        into.put("view.number", String.valueOf(view().map(View::number).orElse(0L)));
+        into.put("view.members", String.valueOf(view().map(View::size).orElse(0)));
+        into.put("transport", SecurityLevel.transport(transport));
+        into.put("security", SecurityLevel.security(transport));
+    }
+}

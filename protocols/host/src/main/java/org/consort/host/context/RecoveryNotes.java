@@ -1,0 +1,179 @@
+package org.consort.host.context;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.View;
+import org.consort.host.wire.CrashReport;
+
+/** What the incarnations of this node's member pass on about the group, and about the log that this node may have on disk. Group's thread. */
+public final class RecoveryNotes {
+
+    private static final int REPORTS_LIMIT = 4;
+
+    private final Deque<CrashReport> reports = new ArrayDeque<>();
+    private final Map<String, Long> tried = new HashMap<>();
+    private long latestIncarnation;
+    private volatile boolean setAside;
+    private volatile boolean forgetful;
+    private volatile Set<String> others = Set.of();
+    private volatile Set<String> remembered = Set.of();
+    private volatile String refusal = "";
+    private volatile long without;
+    private volatile long taken;
+    private volatile Further further = new Further(Long.MIN_VALUE, "");
+
+    /** The transport of the members whose log continues after the end of this node's log, which goes up to this epoch. */
+    private record Further(long epoch, String transport) {}
+
+    /** The next incarnation has to be greater than this one, whatever the clock says. */
+    public void exceed(long incarnation) {
+        latestIncarnation = Math.max(latestIncarnation, incarnation);
+    }
+
+    /** The greatest incarnation of this node that others, or its files, know of. */
+    public long latestIncarnation() {
+        return latestIncarnation;
+    }
+
+    /** What the others have to know of an earlier incarnation of this node's member, which has ended. */
+    public void ended(CrashReport report) {
+        reports.removeIf(known -> known.member().equals(report.member()));
+        reports.addFirst(report);
+        while (reports.size() > REPORTS_LIMIT) {
+            reports.removeLast();
+        }
+    }
+
+    /** The same as an earlier incarnation has left it on disk. If that one was in this process, more is known of its end. */
+    public void endedOnDisk(CrashReport report) {
+        if (reports.stream().noneMatch(known -> known.member().equals(report.member()))) {
+            ended(report);
+        }
+    }
+
+    /** The same of the last few incarnations. */
+    public List<CrashReport> reports() {
+        return List.copyOf(reports);
+    }
+
+    /** This node was in the group with these others when its last incarnation ended, or the group went on with them; none when it is a member again. */
+    public void wasWith(Collection<String> names) {
+        others = Set.copyOf(names);
+        remembered = others;
+    }
+
+    /** This node left these others in good order, or knows that it was in no group yet: then it names only itself. */
+    public void remembers(Collection<String> names) {
+        remembered = Set.copyOf(names);
+    }
+
+    /** See {@link org.consort.host.wire.JoinRequest#others}. */
+    public Set<String> remembered() {
+        return remembered;
+    }
+
+    /** The nodes that may still have the group. This one must not found the group again before it has heard from each that it has not. */
+    public Set<String> others() {
+        return others;
+    }
+
+    /** Whether everything that this node has on disk was set aside, and no log has begun since. Storage executor. */
+    public void onlySetAside(boolean so) {
+        setAside = so;
+    }
+
+    /**
+     * Whether this node knows that a group continued without what this node has on disk. The members with that group's log will be back. If
+     * this node founded another group, that one would be lost.
+     */
+    public boolean isOnlySetAside() {
+        return setAside;
+    }
+
+    /** Whether the last view that this node has on disk can't be read. Then it can't know who may have the group's state. */
+    public void forgets(boolean so) {
+        forgetful = so;
+    }
+
+    /** See {@link #forgets}. */
+    public boolean isForgetful() {
+        return forgetful;
+    }
+
+    /**
+     * A member refuses to let this node in, while this node has a log and looks for others that have it too. The operator has to know of
+     * both.
+     */
+    public void refused(String why) {
+        refusal = why;
+    }
+
+    /** The last refusal; empty if there was none. */
+    public String refusal() {
+        return refusal;
+    }
+
+    /** The next incarnation joins a running group and ignores this node's log, which is of this line. */
+    public void joinWithout(long line) {
+        without = line;
+    }
+
+    /** The line of the log that this incarnation has to ignore when it joins; 0 for none. Asking clears it. */
+    public long takeWithout() {
+        taken = without;
+        without = 0;
+        return taken;
+    }
+
+    /**
+     * The incarnation that asked last ends only to look for the group over another transport. The answer that it got holds for the next
+     * one, too.
+     */
+    public void moves() {
+        without = taken;
+    }
+
+    /** Whether the next incarnation may look for the group on this network path: if none has done so for a while. Notes that it does. */
+    public boolean mayTry(String path, long nowNanos, long pauseNanos) {
+        Long last = tried.get(path);
+        if (last != null && nowNanos - last < pauseNanos) {
+            return false;
+        }
+        tried.put(path, nowNanos);
+        return true;
+    }
+
+    /** The group's log continues over this transport after the end of this node's log, which is in this epoch or an earlier one. */
+    public void continuesOn(long epoch, String transport) {
+        further = new Further(epoch, transport);
+    }
+
+    /**
+     * Whether a node whose own log ends with this epoch has to look for the group on this transport, whatever transport that epoch ran on.
+     */
+    public boolean isToldOf(long epoch, String transport) {
+        Further known = further;
+        return epoch <= known.epoch() && transport.equals(known.transport());
+    }
+
+    /**
+     * Why a node with a log must not join a group of another line. It may join if an operator made that line prevail, knowing what may be
+     * lost: over this one, or beside it, on another side of a partition.
+     *
+     * @param line of the log; 0 for none
+     */
+    public static Optional<String> clash(long line, long other, String where) {
+        int forces = View.forces(other);
+        return line == 0 || line == other || forces > 0 && forces >= View.forces(line)
+                ? Optional.empty()
+                : Optional.of("the group that runs is not the one whose log this node has in " + where
+                        + ": it was founded anew, perhaps by a node that had lost its log. Stop it and"
+                        + " start the nodes that have the log. Move the log away only if nobody needs what it holds");
+    }
+}

@@ -1,0 +1,293 @@
+package org.consort.host.discovery;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.host.context.MemberContext;
+import org.consort.host.discovery.Seeds.Seed;
+import org.consort.host.discovery.Seeds.Status;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.network.TransportAddress;
+import org.consort.host.peers.NetworkPaths;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.wire.JoinResponse;
+import org.consort.spi.transport.ChannelHandler;
+
+/**
+ * Looks for the group in rounds. In each round it dials every known address, and then names the nodes that answered one after the other,
+ * so that they can be asked. {@link Seeds} keeps the answers. Group's thread.
+ */
+public final class GroupSearch {
+
+    private static final int SLOWEST_FACTOR = 8;
+    private static final int QUICK_ROUNDS = 40;
+
+    private final Peers peers;
+    private final NetworkPaths paths;
+    private final Discovery discovery;
+    private final Seeds seeds;
+    private final long retryNanos;
+    private final long timeoutNanos;
+    private Optional<Seed> asked = Optional.empty();
+    private long askedUntilNanos;
+    private long askAgainNanos;
+    private long nextRoundNanos;
+    private long roundUntilNanos;
+    private int rounds;
+    private boolean inRound;
+    /** Sponsors whose transfers made no progress. They are asked again only after a round without another sponsor. */
+    private final Set<MemberId> stalledSponsors = new HashSet<>();
+
+    /**
+     * @param configured the setting {@code seeds}
+     * @param learned addresses that earlier incarnations knew
+     */
+    public GroupSearch(
+            MemberContext context,
+            Peers peers,
+            NetworkPaths paths,
+            List<String> configured,
+            Collection<String> learned) {
+
+        this.peers = peers;
+        this.paths = paths;
+        this.retryNanos = context.settings().timing().joinRetryNanos();
+        this.timeoutNanos = Math.max(4 * retryNanos, context.settings().timing().suspicionNanos() / 2);
+        this.discovery = new Discovery(context, configured);
+        this.seeds =
+                new Seeds(paths::own, context.self().name(), context.settings().foundQuorum());
+        if (!discovery.looksUp()) {
+            lookUp();
+        }
+        learned.forEach(address -> seeds.learn(known(address)));
+    }
+
+    /** What is known about each address. */
+    public Seeds seeds() {
+        return seeds;
+    }
+
+    /** The configured seeds. */
+    public Discovery discovery() {
+        return discovery;
+    }
+
+    // ---- rounds
+
+    /** Begins a round if one is due, and gives up on addresses that have not answered in time. */
+    public void tick(long nowNanos) {
+        if (!inRound && nowNanos >= nextRoundNanos && discovery.isReady()) {
+            beginRound(nowNanos);
+        }
+        if (inRound && nowNanos >= roundUntilNanos) {
+            giveUpOnSilent();
+        }
+    }
+
+    private void beginRound(long nowNanos) {
+        inRound = true;
+        rounds++;
+        roundUntilNanos = nowNanos + 2 * timeoutNanos;
+        asked = Optional.empty();
+        if (discovery.looksUp()) {
+            lookUp();
+        }
+        seeds.newRound();
+        for (Seed seed : seeds.all()) {
+            if (seed.status == Status.OPEN) {
+                greet(seed);
+            }
+        }
+    }
+
+    private void greet(Seed seed) {
+        TransportAddress address = addressOf(seed);
+        if (!paths.greet(address)) {
+            seed.stands(Status.SILENT, "this node has no open transport '" + address.transport() + "'");
+        }
+    }
+
+    private void giveUpOnSilent() {
+        for (Seed seed : seeds.all()) {
+            if (seed.status == Status.OPEN || seed.status == Status.FOUND) {
+                seed.stands(
+                        Status.SILENT,
+                        "no answer in time" + seed.id.map(id -> " from " + id).orElse(""));
+            }
+        }
+    }
+
+    public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
+        String seedAddress = path.address(address).seenFrom(paths.main().transport);
+        seeds.at(seedAddress).ifPresent(seed -> {
+            if (seed.status == Status.OPEN && stalledSponsors.contains(id)) {
+                seed.stands(Status.TURNED_AWAY, "the state transfer from " + id + " made no progress");
+            } else if (seed.status == Status.OPEN) {
+                seed.id = Optional.of(id);
+                seed.stands(Status.FOUND, id + " was found there");
+                // A group admits joiners only on the network path that it runs on. A node that was met there is not
+                // asked over another path.
+                boolean isAside = path != paths.main() && peers.isReachedOver(paths.main(), id);
+                if (!isAside) {
+                    peers.lease(id, path, address, nowNanos + 2 * timeoutNanos);
+                }
+            }
+        });
+    }
+
+    /** Nobody was met at an address. */
+    public void refused(TransportAddress address, ChannelHandler.Refusal refusal, String why) {
+        seeds.refused(address.seenFrom(paths.main().transport), refusal, why);
+    }
+
+    /** The node that has to be asked now, for the first time or again; empty if there is none. */
+    public Optional<Seed> nextToAsk(long nowNanos) {
+        if (!inRound) {
+            return Optional.empty();
+        }
+        if (asked.isPresent() && asked.get().status == Status.FOUND) {
+            return due(asked.get(), nowNanos);
+        }
+        for (Seed seed : seeds.all()) {
+            if (seed.status == Status.FOUND && isLinked(seed)) {
+                asked = Optional.of(seed);
+                askedUntilNanos = nowNanos + timeoutNanos;
+                askAgainNanos = nowNanos;
+                return due(seed, nowNanos);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Seed> due(Seed seed, long nowNanos) {
+        if (nowNanos >= askedUntilNanos) {
+            seed.stands(Status.SILENT, seed.id.orElseThrow() + " was asked and did not answer");
+        } else if (nowNanos >= askAgainNanos) {
+            // The other side has to link back before it can answer, and the request or the response may be lost.
+            askAgainNanos = nowNanos + retryNanos / 4;
+            return Optional.of(seed);
+        }
+        return Optional.empty();
+    }
+
+    private boolean isLinked(Seed seed) {
+        Peer peer = peers.find(seed.id.orElseThrow());
+        return peer != null && peer.outUp;
+    }
+
+    /** The address at which a node was asked. Two addresses may lead to one node, over two transports. */
+    public Optional<Seed> seedOf(MemberId id) {
+        return asked.filter(one -> one.id.filter(id::equals).isPresent()).or(() -> seeds.of(id));
+    }
+
+    /** Ends the round if every address has answered or was given up. Returns true if it did. */
+    public boolean endRound() {
+        if (!inRound || !seeds.roundOver()) {
+            return false;
+        }
+        inRound = false;
+        stalledSponsors.clear();
+        return true;
+    }
+
+    /** How many rounds have begun. */
+    public int rounds() {
+        return rounds;
+    }
+
+    /** Delays the next round: briefly at first, when all nodes of a group start together; longer while nobody answers. */
+    public void pause(long nowNanos) {
+        nextRoundNanos = nowNanos
+                + (rounds <= QUICK_ROUNDS
+                        ? retryNanos / 10
+                        : retryNanos * Math.min(SLOWEST_FACTOR, rounds / QUICK_ROUNDS));
+    }
+
+    /** The next round begins as soon as possible. */
+    public void hurry(long nowNanos) {
+        nextRoundNanos = Math.min(nextRoundNanos, nowNanos);
+    }
+
+    /** Abandons the round. The next one begins after {@code join.retry.ms}. */
+    public void restart(long nowNanos) {
+        inRound = false;
+        nextRoundNanos = nowNanos + retryNanos;
+    }
+
+    /** The transfer from this node made no progress: the next round skips it. */
+    public void skip(MemberId sponsor) {
+        stalledSponsors.add(sponsor);
+    }
+
+    // ---- addresses
+
+    /** Adds the address of a node that may have the group's state, as this node or another one remembers. */
+    public void seek(String address) {
+        seeds.seek(known(address)).filter(made -> inRound).ifPresent(this::greet);
+    }
+
+    /** Adds an address where the group may be. */
+    public void learn(String address) {
+        seeds.learn(address).filter(made -> inRound).ifPresent(this::greet);
+    }
+
+    /** Looks at the addresses that it names, too. */
+    public void follow(JoinResponse response) {
+        boolean isFromMember = !response.transport().isEmpty();
+        if (!isFromMember && !discovery.looksUp()) {
+            response.addresses().forEach(this::seek);
+        } else {
+            response.addresses().forEach(address -> learn(known(address)));
+        }
+    }
+
+    /**
+     * Another node that is not in the group asks this one. It may found the group when it has the answer. So this node has to ask it, too, before it founds
+     * the group itself. Where seeds are looked up, nodes may know different ones. So this node passes the addresses of those that have asked on to those that
+     * ask later.
+     */
+    public List<String> met(Member asking) {
+        List<String> others = discovery.looksUp()
+                ? addresses()
+                : seeds.sought().map(seed -> addressOf(seed).toString()).toList();
+        for (TransportAddress address : TransportAddress.of(asking)) {
+            String seedAddress = address.seenFrom(paths.main().transport);
+            if (discovery.looksUp()) {
+                learn(seedAddress);
+            } else {
+                seek(address.toString());
+            }
+            seeds.askAgain(seedAddress).filter(seed -> inRound).ifPresent(this::greet);
+        }
+        return others;
+    }
+
+    /** Addresses where the group may be, for other nodes and later incarnations. */
+    public List<String> addresses() {
+        return seeds.vouchedFor().map(seed -> addressOf(seed).toString()).toList();
+    }
+
+    /** The same with those of nodes that were silent. */
+    public List<String> allAddresses() {
+        return seeds.all().stream().map(seed -> addressOf(seed).toString()).toList();
+    }
+
+    private void lookUp() {
+        List<String> addresses = discovery.addresses().stream().map(this::known).toList();
+        seeds.configure(addresses, discovery.missing());
+    }
+
+    /** An address as it is written here: without the name of the transport if that is the main one. */
+    private String known(String address) {
+        return paths.address(address).seenFrom(paths.main().transport);
+    }
+
+    private TransportAddress addressOf(Seed seed) {
+        return TransportAddress.parse(seed.address, paths.main().transport);
+    }
+}

@@ -1,0 +1,411 @@
+package org.consort.host.discovery;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.MemberId;
+import org.consort.host.context.HostSettings.Found;
+import org.consort.spi.transport.ChannelHandler.Refusal;
+
+/**
+ * What a node that looks for its group knows about each address: who is there, or why nobody is. Decides whether the node may found the
+ * group itself. Group's thread.
+ */
+public final class Seeds {
+
+    private static final int LIMIT = 256;
+
+    /** What is known of an address in this round. */
+    public enum Status {
+        /** Not answered yet. */
+        OPEN,
+        /** A node that takes part in the group, or wants to; to be asked. */
+        FOUND,
+        /** A node that is not in the group either. */
+        NOT_IN,
+        /** Nothing listens there. */
+        NOBODY,
+        /** This node itself. */
+        SELF,
+        /** No answer: the group may be there. */
+        SILENT,
+        /** A member that said no for now. */
+        TURNED_AWAY
+    }
+
+    /** One address. */
+    public static final class Seed {
+        final String address;
+        Status status = Status.OPEN;
+        public Optional<MemberId> id = Optional.empty();
+        String why = "";
+        /** What an operator has to correct; empty if that is not known. */
+        String remedy = "";
+
+        int missed;
+        /** Names of the nodes that may have the group's state, as the node there says. */
+        public List<String> others = List.of();
+        /** Whether this node was met there once, whatever the address is called here. */
+        boolean isThisNode;
+        /** See {@link org.consort.host.wire.JoinRequest#round}. */
+        public long round;
+        /** Whether the node there may found the group. */
+        public boolean founds;
+        /** The rank of the state that the node there has retained; 0 if it has none. */
+        public long retained;
+        /** Whether it does not count when it stays silent: a member of the last view was there, and may be elsewhere now. */
+        boolean mayHaveMoved;
+
+        Seed(String address) {
+            this.address = address;
+        }
+
+        boolean isGone() {
+            return missed >= ROUNDS_UNTIL_GONE;
+        }
+
+        public void stands(Status now, String because) {
+            missed = now == Status.SILENT || now == Status.NOBODY ? missed + 1 : 0;
+            status = now;
+            why = because;
+            remedy = "";
+        }
+    }
+
+    private static final int ROUNDS_UNTIL_GONE = 5;
+
+    private final Map<String, Seed> all = new LinkedHashMap<>();
+    private final Supplier<List<String>> own;
+    private final String self;
+    private final int quorum;
+    private List<String> configured = List.of();
+    private Set<String> unheard = Set.of();
+    /** Whether the group may have been somewhere in the last round. */
+    private boolean hidden;
+    /** Whether another node was told in this round that this one does not found the group. */
+    private boolean declined;
+
+    private Optional<String> holder = Optional.empty();
+    /** Whether this node has retained the group's state. */
+    private boolean retains;
+
+    private Map<String, String> missing = Map.of();
+
+    /**
+     * @param own the addresses of this node
+     * @param self this node's name
+     * @param quorum where seeds are looked up: how many nodes must have met before one founds the group; else 0
+     */
+    Seeds(Supplier<List<String>> own, String self, int quorum) {
+        this.own = own;
+        this.self = self;
+        this.quorum = quorum;
+    }
+
+    /** The addresses to ask by configuration, and the sources that gave none, with the reason. */
+    void configure(List<String> addresses, Map<String, String> sourcesMissing) {
+        configured = addresses;
+        missing = sourcesMissing;
+        addresses.forEach(this::learn);
+    }
+
+    /** Adds an address where the group may be, if it is new. */
+    Optional<Seed> learn(String address) {
+        if (address.isEmpty() || all.containsKey(address)) {
+            return Optional.empty();
+        }
+        if (all.size() >= LIMIT) {
+            all.values().stream()
+                    .filter(seed -> seed.mayHaveMoved && seed.isGone())
+                    .max(Comparator.comparingInt(seed -> seed.missed))
+                    .ifPresent(gone -> all.remove(gone.address));
+        }
+        if (all.size() >= LIMIT) {
+            return Optional.empty();
+        }
+        Seed made = new Seed(address);
+        all.put(address, made);
+        return Optional.of(made);
+    }
+
+    /** Adds an address where a member of the last view was, or a node that has asked this one. */
+    Optional<Seed> seek(String address) {
+        Optional<Seed> made = learn(address);
+        made.ifPresent(seed -> seed.mayHaveMoved = true);
+        return made;
+    }
+
+    /** Nobody was met at this address in this round, but now the node there has asked this one. */
+    Optional<Seed> askAgain(String address) {
+        return at(address)
+                .filter(seed -> seed.status == Status.NOBODY || seed.status == Status.SILENT)
+                .map(seed -> {
+                    seed.status = Status.OPEN;
+                    return seed;
+                });
+    }
+
+    /** Those that were not silent when last asked. */
+    Stream<Seed> sought() {
+        return all.values().stream().filter(seed -> seed.missed == 0);
+    }
+
+    Collection<Seed> all() {
+        return all.values();
+    }
+
+    /**
+     * Those that others should hear of: configured here, or not silent when last asked. If nodes told each other of further ones, they
+     * would never forget the address of a node that is gone.
+     */
+    Stream<Seed> vouchedFor() {
+        return all.values().stream().filter(seed -> seed.missed == 0 || configured.contains(seed.address));
+    }
+
+    Optional<Seed> at(String address) {
+        return Optional.ofNullable(all.get(address));
+    }
+
+    Optional<Seed> of(MemberId id) {
+        return all.values().stream()
+                .filter(seed -> seed.id.isPresent() && seed.id.get().equals(id))
+                .findFirst();
+    }
+
+    /** Starts a new round, in which every address is asked again. */
+    void newRound() {
+        declined = false;
+        // Where seeds are looked up, addresses change: those of nodes that are gone must not block the founding of the
+        // group forever.
+        all.values()
+                .removeIf(seed ->
+                        seed.isGone() && quorum > 0 && !seed.mayHaveMoved && !configured.contains(seed.address));
+        List<String> here = own.get();
+        all.values().forEach(seed -> {
+            seed.status = here.contains(seed.address) ? Status.SELF : Status.OPEN;
+            seed.id = Optional.empty();
+            seed.others = List.of();
+            seed.founds = false;
+            seed.retained = 0;
+        });
+    }
+
+    /** Nobody was met at an address. */
+    void refused(String address, Refusal refusal, String why) {
+        at(address).ifPresent(seed -> {
+            switch (refusal) {
+                case NOBODY -> seed.stands(Status.NOBODY, "nobody there");
+                case NO_SUCH_GROUP -> seed.stands(Status.NOT_IN, "a node that takes no part in this group");
+                case SELF -> {
+                    seed.stands(Status.SELF, "this node");
+                    seed.isThisNode = true;
+                }
+                case SAME_NAME ->
+                    seed.stands(Status.TURNED_AWAY, "a node with this node's own name: give each a name of its own");
+                case SILENT, OTHER_MEMBER, INCOMPATIBLE, DENIED, NO_ADDRESS -> {
+                    seed.stands(Status.SILENT, why);
+                    seed.remedy = remedy(refusal);
+                }
+            }
+        });
+    }
+
+    private static String remedy(Refusal refusal) {
+        return switch (refusal) {
+            case NO_ADDRESS -> "correct the setting 'seeds': the group may be at an address that is misspelt";
+            case DENIED -> "have the same 'security' and secrets at this node as there, and restart it";
+            case INCOMPATIBLE ->
+                "name the port of a node's transport in 'seeds', not that of HTTP, and have the same version of Consort and the same TLS settings at all nodes";
+            default -> "";
+        };
+    }
+
+    /** True if every address has answered, or will not in this round. */
+    boolean roundOver() {
+        return all.values().stream().noneMatch(seed -> seed.status == Status.OPEN || seed.status == Status.FOUND);
+    }
+
+    /**
+     * Whether this node may found the group after this round.
+     *
+     * @param former names of the nodes that were in the group with this one. Each of them, and each that they remember, has to say that it is not in
+     *     the group either. That its port is closed is not enough: a firewall may refuse the connections
+     * @param retained the rank of the state that this node has retained, with which it would continue; 0 if it has none
+     */
+    public boolean mayFound(Found found, Set<String> former, long retained) {
+        Set<String> missingFormer = new TreeSet<>(former);
+        all.values().forEach(seed -> missingFormer.addAll(seed.others));
+        missingFormer.remove(self);
+        others().forEach(missingFormer::remove);
+        unheard = missingFormer;
+        hidden = !unheard.isEmpty()
+                || !missing.isEmpty()
+                || all.values().stream()
+                        .filter(seed -> !seed.mayHaveMoved || !seed.isGone())
+                        .anyMatch(seed -> seed.status == Status.SILENT || seed.status == Status.OPEN);
+        boolean there = all.values().stream()
+                .anyMatch(seed -> seed.status == Status.TURNED_AWAY || seed.status == Status.FOUND);
+        holder = holder(retained);
+        retains = retained > 0;
+        boolean isNext = retained > 0
+                ? others().size() + 1 >= quorum
+                : isFirst() && founder().isEmpty();
+        // Who may have newer state is known by name. A silent seed does not count then.
+        boolean isFree = !there && holder.isEmpty() && (retained > 0 ? unheard.isEmpty() : !hidden && !declined);
+        return switch (found) {
+            // Continuing with the state founds nothing.
+            case NEVER -> retained > 0 && isFree && isNext;
+            case ALWAYS -> !there && holder.isEmpty();
+            case AUTO -> isFree && isNext;
+        };
+    }
+
+    /** Why this node must not continue with what it has retained, unless an operator insists; empty if it may. */
+    public Optional<String> betterThanRetained() {
+        return all.values().stream()
+                .filter(seed -> seed.status == Status.TURNED_AWAY || seed.status == Status.FOUND)
+                .findFirst()
+                .map(seed -> "the group is at " + seed.address + " (" + seed.why + ")")
+                .or(() -> holder.map(name -> name + " has retained newer state: force it there"));
+    }
+
+    /** The node that has retained most of the group's state, unless it is this one. */
+    private Optional<String> holder(long retained) {
+        return all.values().stream()
+                .filter(seed -> seed.retained > 0 && seed.id.isPresent())
+                .filter(seed -> seed.retained > retained
+                        || seed.retained == retained && seed.id.get().name().compareTo(self) < 0)
+                .max(Comparator.comparingLong(seed -> seed.retained))
+                .map(seed -> seed.id.get().name());
+    }
+
+    /** Whether this node may found the group, if nobody has it. */
+    boolean isFirst() {
+        if (quorum > 0) {
+            List<String> others = others();
+            return others.size() + 1 >= quorum && others.stream().allMatch(name -> self.compareTo(name) < 0);
+        }
+        return configured.isEmpty()
+                || own.get().contains(configured.get(0))
+                || at(configured.get(0)).filter(seed -> seed.isThisNode).isPresent();
+    }
+
+    /**
+     * Whether this node founds the group if nobody has it, as an answer to another one. That one relies on a no for a while, so this node needs another round
+     * then.
+     */
+    public boolean founds() {
+        boolean first = quorum == 0 && isFirst();
+        declined |= first && hidden;
+        return first && !hidden;
+    }
+
+    /** The node that founds the group if several are the first of their own seeds, unless it is this one. */
+    private Optional<String> founder() {
+        return all.values().stream()
+                .filter(seed -> seed.founds)
+                .flatMap(seed -> seed.id.stream())
+                .map(MemberId::name)
+                .filter(name -> quorum == 0 && name.compareTo(self) < 0)
+                .min(String::compareTo);
+    }
+
+    /** Names of the nodes that are not in the group either. */
+    private List<String> others() {
+        return all.values().stream()
+                .filter(seed -> seed.status == Status.NOT_IN)
+                .flatMap(seed -> seed.id.stream())
+                .map(MemberId::name)
+                .distinct()
+                .toList();
+    }
+
+    /** Why the group was not found yet, for the operator. */
+    public String explain(Found found) {
+        String answers = Stream.concat(
+                        missing.entrySet().stream(),
+                        all.values().stream()
+                                .filter(seed -> seed.status != Status.SELF)
+                                .map(seed -> Map.entry(seed.address, seed.why.isEmpty() ? "no answer yet" : seed.why)))
+                .map(each -> each.getKey() + ": " + each.getValue())
+                .collect(Collectors.joining("; "));
+        return "no member found yet: " + (answers.isEmpty() ? "no other seed" : answers) + "; " + rule(found);
+    }
+
+    /**
+     * Advice for a group whose state is lost. It names {@code found=always} only if no node has answered: otherwise several nodes would print it, and
+     * an operator who followed them all could found several groups.
+     */
+    public String lastResort(String condition) {
+        if (retains) {
+            return "";
+        }
+        boolean anyAnswered = all.values().stream()
+                .anyMatch(seed ->
+                        seed.status == Status.NOT_IN || seed.status == Status.TURNED_AWAY || !seed.remedy.isEmpty());
+        return ". If " + condition
+                + (anyAnswered
+                        ? ", see 'Starting over with an empty group' in docs/operations.md"
+                        : ", set found=always at one node; the group then starts empty, without its old state");
+    }
+
+    private String rule(Found found) {
+        Optional<String> remedy = all.values().stream()
+                .map(seed -> seed.remedy)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+        if (remedy.isPresent()) {
+            return remedy.get();
+        }
+        if (found == Found.NEVER) {
+            return "this node never founds a group (found=never)";
+        }
+        if (all.values().stream().anyMatch(seed -> seed.status == Status.TURNED_AWAY)) {
+            return "this node joins as soon as it is let in";
+        }
+        if (holder.isPresent()) {
+            return holder.get()
+                    + " has retained the group's state, and continues with it when all nodes that may have newer state have answered. If they never return,"
+                    + " it says what to do";
+        }
+        if (!unheard.isEmpty()) {
+            return "this node was in the group with " + String.join(", ", unheard)
+                    + ", which may still have the group's state: start them" + lastResort("they never return");
+        }
+        if (quorum > 0) {
+            return "when " + quorum
+                    + " nodes have met (found.quorum), and no address is silent, the one whose name comes first founds the group; here are "
+                    + (others().size() + 1);
+        }
+        return ruleOfTheFirstSeed();
+    }
+
+    private String ruleOfTheFirstSeed() {
+        if (isFirst() && founder().isPresent()) {
+            return "both this node and " + founder().get()
+                    + " are the first of their own seeds, and the latter founds the group: give all nodes the same seeds in the same order";
+        }
+        if (!isFirst()
+                && at(configured.get(0))
+                        .filter(seed -> seed.status == Status.NOT_IN)
+                        .isPresent()) {
+            return "the first seed, " + configured.get(0)
+                    + ", founds the group when all its own seeds have answered, if it is the first of them: give all nodes the same"
+                    + " seeds in the same order";
+        }
+        String beginsAnew = lastResort("it never returns");
+        return isFirst()
+                ? "this node founds the group once every other seed has answered that it isn't there. A silent one may have the group's state: bring it back"
+                        + beginsAnew
+                : "this node is not the first seed, so it does not found the group: start " + configured.get(0)
+                        + ", or correct 'seeds' if nobody is to be there" + beginsAnew;
+    }
+}

@@ -1,0 +1,177 @@
+package org.consort.host.epochs;
+
+import java.util.List;
+import java.util.Optional;
+import org.consort.Delivery;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.modules.ProtocolStandIn;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.peers.Suspicions;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.Protocol;
+
+/** Gives the protocol machines their input: frames, the blocks that wait to be ordered, and what is known about links and failures. Group's thread. */
+public final class ProtocolDriver implements MembershipListener {
+
+    private static final Delivery[] LEVELS = {Delivery.ATOMIC, Delivery.RELIABLE, Delivery.BEST_EFFORT};
+
+    private static final long EARLY_LIMIT_BYTES = 1L << 24;
+
+    private final MemberContext context;
+    private final Epochs epochs;
+    private final Peers peers;
+    private final Suspicions suspicions;
+    private final SubmissionQueue submissions;
+    private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
+
+    public ProtocolDriver(
+            MemberContext context, Epochs epochs, Peers peers, Suspicions suspicions, SubmissionQueue submissions) {
+        this.context = context;
+        this.epochs = epochs;
+        this.peers = peers;
+        this.suspicions = suspicions;
+        this.submissions = submissions;
+    }
+
+    /** A frame of a protocol. */
+    public void frame(FrameOrigin frame, Slab slab, int offset, int length) {
+        if (context.phase() != Phase.MEMBER) {
+            return;
+        }
+        Peer peer = peers.find(frame.from());
+        if (peer != null && frame.epoch() == (int) epochs.number()) {
+            peer.epoch = epochs.number();
+        }
+        Protocol machine = epochs.machine(frame);
+        boolean waits = machine instanceof ProtocolStandIn.Machine;
+        if (machine != null && !waits) {
+            machine.frame(frame.from(), slab, offset, length, context.now());
+        } else if ((waits || !epochs.hasBegun(frame.epoch())) && !early.add(frame, slab, offset, length)) {
+            context.counters().add(Count.FRAMES_EARLY_LOST);
+            context.finish(
+                    End.EXCLUDED, "the others changed to another stack, and this member could not follow in time");
+        }
+    }
+
+    /** Tells a machine that has just begun which links are up. {@link #replayEarly} has to follow. */
+    private void tellLinks(long now) {
+        for (Peer peer : peers.members()) {
+            if (peer.toldUp) {
+                epochs.protocol().orElseThrow().linkUp(peer.id, now);
+            }
+        }
+    }
+
+    /** Replays the frames that arrived before their epoch had begun here. Only then does it report which members are gone. */
+    public void replayEarly(long now) {
+        early.replay(this::earlyFrame);
+        for (Peer peer : List.copyOf(peers.members())) {
+            if (context.phase() == Phase.MEMBER) {
+                tellGone(peer, epochs.protocol().orElseThrow(), now);
+            }
+        }
+    }
+
+    private void earlyFrame(FrameOrigin frame, Slab slab, int offset, int length) {
+        try {
+            frame(frame, slab, offset, length);
+        } catch (MalformedException e) {
+            context.counters().add(Count.FRAMES_BAD);
+        }
+    }
+
+    private static void tellGone(Peer peer, Protocol machine, long now) {
+        if (peer.toldSuspect) {
+            machine.suspect(peer.id, true, now);
+        }
+        if (peer.toldCrashed) {
+            machine.crashed(peer.id, now);
+        }
+        if (peer.toldInContact) {
+            machine.diedInContact(peer.id, now);
+        }
+        if (peer.toldNeverEntered) {
+            machine.neverEntered(peer.id, now);
+        }
+    }
+
+    /** Tells the machines what has changed about the other members. */
+    public void reportPeers(long now) {
+        while (context.phase() == Phase.MEMBER && peers.takeDirty()) {
+            for (Peer peer : List.copyOf(peers.all())) {
+                if (peer.member) {
+                    tell(peer, now);
+                }
+            }
+        }
+    }
+
+    private void tell(Peer peer, long now) {
+        if (peer.outUp != peer.toldUp) {
+            peer.toldUp = peer.outUp;
+            epochs.link(peer.id, peer.path, peer.outUp, now);
+        }
+        boolean suspect = suspicions.suspects(peer, now);
+        if (suspect != peer.toldSuspect && peer.member) {
+            peer.toldSuspect = suspect;
+            epochs.suspect(peer.id, suspect, now);
+        }
+        if (peer.crashed && !peer.toldCrashed && peer.member) {
+            peer.toldCrashed = true;
+            epochs.crashed(peer.id, now);
+        }
+        if (peer.diedInContact && peer.toldCrashed && !peer.toldInContact && peer.member) {
+            peer.toldInContact = true;
+            epochs.diedInContact(peer.id, now);
+        }
+        if (peer.hasNeverEntered() && peer.toldCrashed && !peer.toldNeverEntered && peer.member) {
+            peer.toldNeverEntered = true;
+            epochs.neverEntered(peer.id, now);
+        }
+    }
+
+    /** Hands the blocks that wait to the protocol, for as long as it accepts them. */
+    public void submitWaiting(View view) {
+        Protocol protocol = epochs.machine();
+        // A machine whose epoch has ended would take blocks that belong to the next one.
+        if (protocol == null || epochs.isEnding()) {
+            return;
+        }
+
+        int ordinal = view.members().get(view.rankOf(context.self())).ordinal();
+        for (Delivery level : LEVELS) {
+            while (protocol.accepts()) {
+                Optional<Block> block = submissions.take(level, ordinal);
+                if (block.isEmpty()) {
+                    break;
+                }
+                protocol.submit(block.get());
+            }
+        }
+        submissions.settle();
+    }
+
+    /** Releases the early frames. */
+    public void close() {
+        early.close();
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        tellLinks(context.now());
+    }
+
+    @Override
+    public void protocolReplaced(View view) {
+        tellLinks(context.now());
+    }
+}

@@ -1,0 +1,149 @@
+package org.consort.host.join;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.context.RecoveryNotes;
+import org.consort.host.context.RejoinBackoff;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.models.MemberModels;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.state.GroupState;
+import org.consort.host.wire.JoinRequest;
+import org.consort.host.wire.ModuleVersion;
+import org.consort.spi.protocol.ProtocolFactory;
+
+/**
+ * The rules by which a member admits a joiner. {@link #refusal} says whether a node may join at all, and {@link #delay} whether it may do
+ * so now. The joiner shows the reason to its operator, and asks again. Group's thread.
+ */
+public final class AdmissionPolicy implements MembershipListener {
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final MemberModels models;
+    private final Peers peers;
+    private final Epochs epochs;
+    private final RejoinBackoff backoff;
+
+    public AdmissionPolicy(MemberContext context, GroupState state, MemberModels models, Peers peers, Epochs epochs) {
+        this.context = context;
+        this.state = state;
+        this.models = models;
+        this.peers = peers;
+        this.epochs = epochs;
+        this.backoff = context.settings().rejoinBackoff();
+    }
+
+    /** Why this node may not join until an operator changes something; empty if it may. */
+    Optional<String> refusal(JoinRequest request, View view) {
+        Optional<String> lacking = otherLog(request).or(() -> lacking(request));
+        if (lacking.isPresent()) {
+            return lacking;
+        }
+        MemberId id = request.joiner().id();
+        boolean alive = view.member(id.name()).filter(m -> isAlive(m, request)).isPresent();
+        if (alive) {
+            Member holder = view.member(id.name()).orElseThrow();
+            return Optional.of("a member named '" + id.name() + "' is alive at " + holder.addresses()
+                    + ": give each node a name of its own");
+        }
+        return refusedByProtocol(request.joiner(), view);
+    }
+
+    /** Why a node that may join has to wait; empty if it need not. */
+    Optional<String> delay(MemberId id, long nowNanos) {
+        long wait = backoff.waitNanos(id.name(), nowNanos);
+        if (wait > 0) {
+            // In whole seconds, since the joiner logs each change of the reason.
+            return Optional.of("'" + id.name() + "' joined and left too often; it may join again in "
+                    + (wait / 1_000_000_000 + 1) + " s");
+        }
+        if (context.isEjected()) {
+            return Optional.of(context.self() + " is leaving, " + context.ejection());
+        }
+        if (!state.stalled().isEmpty()) {
+            return Optional.of(
+                    "the group can't continue now: " + context.status().stateDetail());
+        }
+        if (epochs.isEnding()) {
+            // Between the entry that decided the change and the next epoch, the current state belongs to neither epoch.
+            return Optional.of("the group's stack changes at this moment");
+        }
+        return state.missingModel();
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        for (String name : lost) {
+            backoff.fell(name, context.now());
+        }
+    }
+
+    /** Why the joiner's log on disk belongs to another group; empty if it does not. */
+    Optional<String> otherLog(JoinRequest request) {
+        return RecoveryNotes.clash(request.line(), state.view().line(), "log-" + context.name());
+    }
+
+    /** What the joiner needs, but does not have, or has only in a version that the group does not understand. */
+    private Optional<String> lacking(JoinRequest request) {
+        ProtocolFactory protocol = state.stack().factory();
+        Optional<ModuleVersion> joiners = ModuleVersion.find(protocol.type(), request.protocols());
+        if (joiners.isEmpty()) {
+            return Optional.of("the group runs on protocol '" + protocol.type() + "'; the joiner has "
+                    + request.protocols() + ": install it there");
+        }
+        Optional<String> clash = joiners.get().clash("the joiner's protocol", protocol.wire());
+        if (clash.isPresent()) {
+            return clash;
+        }
+        List<String> names = request.abstractions().stream()
+                .map(text -> ModuleVersion.parse(text).name())
+                .toList();
+        if (!names.equals(models.names())) {
+            return Optional.of("the group carries the models " + models.names() + "; the joiner has " + names
+                    + ": all members must carry the same");
+        }
+        return models.versions().stream()
+                .map(ModuleVersion::parse)
+                .flatMap(own -> ModuleVersion.find(own.name(), request.abstractions()).stream()
+                        .flatMap(its -> its.clash("the joiner's model", own.wire()).stream()))
+                .findFirst();
+    }
+
+    private boolean isAlive(Member holder, JoinRequest request) {
+        if (holder.id().equals(context.self())) {
+            return true;
+        }
+        Peer peer = peers.find(holder.id());
+        boolean sameAddress = holder.addresses().equals(request.joiner().addresses());
+        return peer != null && peer.isAlive() && !sameAddress;
+    }
+
+    /** Why the protocol can't run with the joiner in the view; empty if it can. */
+    Optional<String> refusedByProtocol(Member joiner, View view) {
+        List<Member> members = new ArrayList<>(view.members());
+        members.removeIf(member -> member.name().equals(joiner.name()));
+        members.add(joiner);
+        View next = new View(
+                view.line(),
+                view.number() + 1,
+                state.lastIndex() + 1,
+                view.policy(),
+                view.quorumOf(),
+                view.nextOrdinal() + 1,
+                members);
+        try {
+            state.stack().factory().validate(state.stack().settings(), next);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of("the protocol can't run with one member more: " + e.getMessage());
+        }
+    }
+}

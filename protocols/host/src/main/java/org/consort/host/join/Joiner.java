@@ -1,0 +1,420 @@
+package org.consort.host.join;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Force;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
+import org.consort.View;
+import org.consort.host.context.HostSettings;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.discovery.GroupSearch;
+import org.consort.host.discovery.Seeds.Seed;
+import org.consort.host.discovery.Seeds.Status;
+import org.consort.host.epochs.EarlyFrames;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.membership.CrashReports;
+import org.consort.host.membership.Membership;
+import org.consort.host.models.MemberModels;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.network.TransportAddress;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.recovery.GroupRecovery;
+import org.consort.host.recovery.TransportRedirect;
+import org.consort.host.state.GroupState;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.Heartbeat;
+import org.consort.host.wire.JoinRequest;
+import org.consort.host.wire.JoinResponse;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.transport.ChannelHandler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings this node into its group. The steps follow each other in this file:
+ *
+ * <ol>
+ *   <li><b>Search.</b> {@link GroupSearch} dials the seeds, and this node sends a join request to each node that it meets.
+ *   <li><b>Answer.</b> A member accepts the node and becomes its {@link Sponsor}, or says why not. {@link AdmissionPolicy} has the rules.
+ *   <li><b>Transfer.</b> {@link StateReceiver} receives a snapshot, and then the entries that were ordered since.
+ *   <li><b>Ready.</b> The node has caught up and has links with all members. Its sponsor has the protocol admit it.
+ *   <li><b>View.</b> The node applies the view that contains it, and starts its protocol.
+ * </ol>
+ *
+ * <p>If a round of the search finds no member, the node may found the group instead, or continue it with {@link RetainedStateRestart}. If
+ * a step fails, the search begins again. Group's thread.
+ */
+public final class Joiner {
+    private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
+    private static final int LEVEL_PAUSE_FACTOR = 25;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final MemberModels models;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final GroupSearch search;
+    private final GroupRecovery recovery;
+    private final CrashReports crashReports;
+    private final TransportRedirect redirect;
+    private final RetainedStateRestart retainedRestart;
+    private @Nullable StateReceiver receiver;
+    private Optional<String> denied = Optional.empty();
+    private int stalls;
+
+    public Joiner(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            MemberModels models,
+            Peers peers,
+            FrameSender sender,
+            GroupSearch search,
+            GroupRecovery recovery,
+            CrashReports crashReports,
+            TransportRedirect redirect) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.models = models;
+        this.peers = peers;
+        this.sender = sender;
+        this.search = search;
+        this.recovery = recovery;
+        this.crashReports = crashReports;
+        this.redirect = redirect;
+        this.retainedRestart = new RetainedStateRestart(context, state, membership, models, search, redirect);
+    }
+
+    // ---- 1. search
+
+    /** Called at every tick while this node is no member, and when a link comes up. */
+    public void tick(long nowNanos) {
+        if (recovery.isReading() || crashReports.isReading()) {
+            return;
+        }
+        StateReceiver coming = receiver;
+        if (coming != null) {
+            coming.tick(nowNanos);
+        } else if (!retainedRestart.isRestoring()) {
+            search.tick(nowNanos);
+            askNext(nowNanos);
+            endRound(nowNanos);
+        }
+    }
+
+    /** A node was met at an address. */
+    public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
+        search.greeted(path, address, id, nowNanos);
+        askNext(nowNanos);
+    }
+
+    /** Nobody was met at an address. */
+    public void refused(TransportAddress address, ChannelHandler.Refusal refusal, String why, long nowNanos) {
+        search.refused(address, refusal, why);
+        if (refusal == ChannelHandler.Refusal.DENIED && address.transport().equals(state.mainPath().transport)) {
+            denied = Optional.of(why);
+        }
+        endRound(nowNanos);
+    }
+
+    /** A heartbeat has arrived. */
+    public void heard(Peer from, Heartbeat heartbeat, long nowNanos) {
+        receiverFrom(from.id).ifPresent(coming -> coming.heard(nowNanos));
+        if (heartbeat.member() && !from.address.isEmpty()) {
+            // Members look for the group's seeds. So this node finds a group in which none of its own seeds is.
+            search.learn(from.path.address(from.address).seenFrom(state.mainPath().transport));
+        }
+    }
+
+    private void askNext(long nowNanos) {
+        if (receiver == null) {
+            search.nextToAsk(nowNanos).ifPresent(seed -> ask(seed, nowNanos));
+        }
+    }
+
+    private void ask(Seed seed, long nowNanos) {
+        MemberId to = seed.id.orElseThrow();
+        JoinRequest request = new JoinRequest(
+                context.introduction(),
+                peers.pathTo(to).address,
+                context.group().protocolVersions(),
+                models.versions(),
+                recovery.line(),
+                List.copyOf(remembered()),
+                seed.round,
+                state.retained().rank());
+        sender.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
+    }
+
+    private Set<String> remembered() {
+        Set<String> names = new TreeSet<>(context.notes().remembered());
+        names.addAll(state.retained().others());
+        return names;
+    }
+
+    // ---- 2. answer
+
+    /** A node answered. */
+    public void answered(MemberId from, JoinResponse response, long nowNanos) {
+        Optional<Seed> seed = search.seedOf(from);
+        if (context.phase() != Phase.JOINING || receiver != null || retainedRestart.isRestoring() || seed.isEmpty()) {
+            return;
+        }
+        search.follow(response);
+        if (response.verdict() != JoinResponse.Verdict.REFUSED) {
+            context.notes().refused("");
+        }
+        switch (response.verdict()) {
+            case NOT_IN, FOUNDS -> {
+                seed.get().stands(Status.NOT_IN, from + " is not in the group either");
+                seed.get().others = response.others();
+                seed.get().founds = response.verdict() == JoinResponse.Verdict.FOUNDS;
+                seed.get().retained = response.number();
+            }
+            case WAIT -> {
+                seed.get().stands(Status.TURNED_AWAY, "wait: " + response.why());
+                seed.get().round = response.number();
+            }
+            case REFUSED -> {
+                seed.get().stands(Status.TURNED_AWAY, "refused: " + response.why());
+                context.notes().refused("the group refuses this node: " + response.why());
+            }
+            case RENEW -> {
+                context.notes().exceed(response.number());
+                context.finish(End.RENEWED, response.why());
+            }
+            case ELSEWHERE -> elsewhere(seed.get(), response);
+            case ACCEPTED -> accepted(from, response);
+        }
+        if (context.phase() == Phase.JOINING) {
+            askNext(nowNanos);
+            endRound(nowNanos);
+        }
+    }
+
+    private void accepted(MemberId by, JoinResponse response) {
+        LOG.info("group={} member={} sponsor={}", context.name(), context.self(), by);
+        retainedRestart.refuseForce(by + " is in the group, and lets this node in");
+        if (!recovery.givesWay()) {
+            state.missing().learn(response.others());
+            receiver = new StateReceiver(context, state, models, peers, sender, this, by);
+            context.explain(by + " lets this node in; waiting for the group's state");
+        }
+    }
+
+    /**
+     * Asks the group again over the transport that it runs on: with another incarnation of this node, if this one is on another transport.
+     */
+    private void elsewhere(Seed seed, JoinResponse response) {
+        seed.stands(Status.TURNED_AWAY, response.why());
+        if (response.transport().equals(state.mainPath().transport)) {
+            return;
+        }
+        if (!redirect.isPossible(response.transport())) {
+            seed.stands(
+                    Status.TURNED_AWAY,
+                    "refused: " + response.why() + ", which this node does not have: configure one of that name");
+        } else {
+            if (recovery.hasLog()) {
+                context.notes().continuesOn(state.epoch(), response.transport());
+            }
+            redirect.to(response.transport(), response.why());
+        }
+    }
+
+    // ---- 3. transfer
+
+    /** The transfer of the group's state to this node, if a sponsor was found. */
+    public Optional<StateReceiver> receiver() {
+        return Optional.ofNullable(receiver);
+    }
+
+    /** The same, if this node is its sponsor. */
+    public Optional<StateReceiver> receiverFrom(MemberId sponsor) {
+        return receiver().filter(coming -> context.phase() == Phase.JOINING && coming.sponsor.equals(sponsor));
+    }
+
+    /** The models are restored from the snapshot: takes over the rest of it. Returns the reason if this node can't. */
+    Optional<String> adopt(GroupSnapshot.Head head) {
+        return recovery.clash(head.view().line()).or(() -> state.adopt(head)).or(state::elsewhere);
+    }
+
+    /** Whether another thread works on the models. */
+    public boolean isRestoring() {
+        return retainedRestart.isRestoring() || receiver != null && receiver.isRestoring();
+    }
+
+    // ---- 4. ready
+
+    /** This node has caught up. Returns true if it may ask to be admitted: the members would learn of its crash from now on. */
+    boolean requestAdmission() {
+        if (!crashReports.isPrepared(() -> tick(context.now()))) {
+            return false;
+        }
+        membership.requestAdmission();
+        return true;
+    }
+
+    // ---- 5. view
+
+    /**
+     * The log has reached the view with this node in it.
+     *
+     * @param early frames of the protocol that arrived before the view
+     */
+    void admitted(View view, EarlyFrames early) {
+        recovery.comesInto(view.line());
+        membership.join(view, early);
+        close();
+    }
+
+    // ---- if no member is found
+
+    private void endRound(long nowNanos) {
+        if (receiver != null || !search.endRound() || retainedRestart.decideForce()) {
+            return;
+        }
+        HostSettings.Found found = context.settings().found();
+        String loss = loss();
+        long retained = state.retained().rank();
+        boolean mayFound = search.seeds().mayFound(found, state.retained().mayHaveState(), retained);
+        if (mayFound && !recovery.hasLog() && loss.isEmpty()) {
+            if (retained > 0) {
+                retainedRestart.restore();
+            } else if (models.isUsed()) {
+                context.finish(End.RENEWED, "the group whose state this node had begun to restore is gone");
+            } else {
+                membership.found();
+            }
+            return;
+        }
+        search.pause(nowNanos);
+        tryOtherLevel();
+        if (!recovery.hasLog()) {
+            context.explain(loss.isEmpty() ? search.seeds().explain(found) + retainedRestart.adviceToForce() : loss);
+        }
+    }
+
+    /**
+     * Nobody was met on this network path, and a node denied this one: the next incarnation tries the next security level that this node
+     * has the keys for. Each level gets its turn only now and then, since the keys may be wrong.
+     */
+    private void tryOtherLevel() {
+        Optional<String> next = context.security().nextAfter(state.mainPath().transport);
+        if (denied.isPresent()
+                && next.isPresent()
+                && !recovery.hasLog()
+                && context.notes()
+                        .mayTry(
+                                next.get(),
+                                context.now(),
+                                LEVEL_PAUSE_FACTOR * context.settings().timing().joinRetryNanos())) {
+            redirect.to(next.get(), "another node denies this one: " + denied.get());
+        }
+        denied = Optional.empty();
+    }
+
+    /** Why this node can't know who may have the group's state, and founds no group; empty if it can. */
+    private String loss() {
+        if (context.settings().found() == HostSettings.Found.ALWAYS) {
+            return "";
+        }
+        if (context.notes().isForgetful()) {
+            return "this node can't read in which view of the group it was last (CONSORT-H410), so it does not know who may have the group's state: it waits for"
+                    + " members, and founds no group" + search.seeds().lastResort("no other node has the state");
+        }
+        if (!context.notes().isOnlySetAside()) {
+            return "";
+        }
+        return "this node set its log aside when the group was forced to go on without it, and has had no other since: it waits for members that"
+                + " have the group's log, and founds no other group. To give up what they may know, move "
+                + recovery.directory() + " away";
+    }
+
+    /** Whether this node founds the group if nobody has it. */
+    private boolean founds() {
+        return context.settings().found() != HostSettings.Found.NEVER
+                && loss().isEmpty()
+                && search.seeds().founds();
+    }
+
+    /** An operator knows that nobody else has newer state. Returns false if this node has retained none, or is joining. */
+    public boolean forceRetained(
+            ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        return receiver == null && retainedRestart.forceRetained(wanted, how, outcome);
+    }
+
+    /** The answer to another node that asks to join while this one is no member either. */
+    JoinResponse notInGroup(JoinRequest request) {
+        return new JoinResponse(
+                founds() ? JoinResponse.Verdict.FOUNDS : JoinResponse.Verdict.NOT_IN,
+                context.status().stateDetail(),
+                "",
+                search.met(request.joiner()),
+                state.retained().rank(),
+                List.copyOf(state.retained().mayHaveState()));
+    }
+
+    /** The answer while this node recovers the group from its log. */
+    JoinResponse recovering(JoinRequest request) {
+        String why = "this node has the group's log and recovers the group: "
+                + context.status().stateDetail();
+        return new JoinResponse(JoinResponse.Verdict.WAIT, why, "", search.met(request.joiner()));
+    }
+
+    // ---- if a step fails
+
+    /** The transfer from this sponsor makes no progress. The next round tries the other members. */
+    void stalled(MemberId sponsor, boolean spent) {
+        stalls++;
+        search.skip(sponsor);
+        restart("the state transfer from " + sponsor + " made no progress", spent);
+    }
+
+    /** How many transfers were restarted because they made no progress. */
+    int stalls() {
+        return stalls;
+    }
+
+    /** Joining failed with this sponsor. The next round finds another one, or the same one again. */
+    void restart(String why, boolean spent) {
+        LOG.info("group={} member={} join=restarts why=\"{}\"", context.name(), context.self(), why);
+        StateReceiver coming = receiver;
+        receiver = null;
+        search.restart(context.now());
+        context.explain("joining begins again: " + why);
+        if (coming != null) {
+            coming.close();
+            if (coming.hasState() && state.view().size() <= 2) {
+                // Perhaps nobody else has it any more.
+                state.retained().retain(state, state.view().line());
+            }
+        }
+        if (spent || recovery.hasLog()) {
+            context.finish(End.RENEWED, why);
+        }
+    }
+
+    public void close() {
+        retainedRestart.refuseForce(
+                "the node begins to join anew; see its status, and force it again if that is still necessary");
+        StateReceiver coming = receiver;
+        receiver = null;
+        if (coming != null) {
+            coming.close();
+        }
+    }
+}

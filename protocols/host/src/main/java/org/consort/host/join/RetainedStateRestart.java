@@ -1,0 +1,179 @@
+package org.consort.host.join;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Force;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.discovery.GroupSearch;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.log.StateMachines;
+import org.consort.host.membership.Membership;
+import org.consort.host.models.MemberModels;
+import org.consort.host.recovery.TransportRedirect;
+import org.consort.host.state.GroupState;
+
+/**
+ * Continues the group with the state that this node has retained: if no node is in the group and none has retained more, or if an operator
+ * forces it. See {@code docs/adr/0041-retained-state.md}. Group's thread.
+ */
+final class RetainedStateRestart {
+
+    /**
+     * An operator wants this node to continue with the state that it has retained.
+     *
+     * @param round after which it is decided, so that each node in reach has been asked since
+     */
+    private record ForceRequest(
+            String protocol, Force how, int round, CompletableFuture<Outcome<StackChangeResult>> outcome) {}
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final MemberModels models;
+    private final GroupSearch search;
+    private final TransportRedirect redirect;
+    private Optional<ForceRequest> forced = Optional.empty();
+    private boolean restoring;
+
+    RetainedStateRestart(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            MemberModels models,
+            GroupSearch search,
+            TransportRedirect redirect) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.models = models;
+        this.search = search;
+        this.redirect = redirect;
+    }
+
+    /** Whether another thread works on the models. */
+    boolean isRestoring() {
+        return restoring;
+    }
+
+    /** No other node is in the group, and none has retained more of its state. */
+    void restore() {
+        restoring = true;
+
+        context.explain("restoring the state that this node had before it began to join again, to continue with it");
+        models.renew();
+        StateMachines machines = state.machines();
+
+        context.executors().transfer().execute(() -> {
+            try {
+                GroupSnapshot.Head head = state.retained().restore(machines);
+                context.execute(() -> restored(head));
+            } catch (OutOfMemoryError e) {
+                GroupSnapshot.outgrows(context);
+            } catch (IOException | RuntimeException | Error e) {
+                context.execute(() -> {
+                    state.retained().abandon();
+                    context.finish(End.RENEWED, "the retained state can't be restored: " + e);
+                });
+            }
+        });
+    }
+
+    private void restored(GroupSnapshot.Head head) {
+        restoring = false;
+        if (context.phase() != Phase.JOINING) {
+            return;
+        }
+        Set<String> others = state.retained().others();
+        String transport = head.stack().transport();
+        if (!transport.equals(state.mainPath().transport) && redirect.isPossible(transport)) {
+            search.pause(context.now());
+            redirect.to(transport, "the retained state is of a group on transport '" + transport + "'");
+            return;
+        }
+        Optional<String> refusal =
+                forced.filter(request -> !request.protocol().equals(head.stack().protocol()))
+                                .isPresent()
+                        ? Optional.of("its group runs on protocol '"
+                                + head.stack().protocol() + "': force that, and change it afterwards")
+                        : state.adopt(head).or(state::elsewhere);
+        if (refusal.isPresent()) {
+            String why = "this node can't continue with the state that it has retained: " + refusal.get();
+            context.explain(why);
+            refuseForce(why);
+            search.pause(context.now());
+        } else {
+            state.retained().discard();
+            membership.continueAlone(forced.isPresent());
+            forced.ifPresent(request -> settle(
+                    request,
+                    new Outcome.Done<>(
+                            Receipt.NONE,
+                            new StackChangeResult(
+                                    state.epoch(),
+                                    head.lastIndex(),
+                                    state.view().line(),
+                                    List.copyOf(others)))));
+            forced = Optional.empty();
+        }
+    }
+
+    /** A sentence for the operator of a node that has not found the group; empty if forcing would not help. */
+    String adviceToForce() {
+        return state.retained().rank() == 0
+                        || search.seeds().betterThanRetained().isPresent()
+                ? ""
+                : ". This node has retained the group's state up to entry "
+                        + state.retained().index()
+                        + ". If nobody has newer state, continue with it: consort shell \"stack set " + context.name()
+                        + " " + state.published().protocol() + " --force\"";
+    }
+
+    /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */
+    boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        if (state.retained().rank() == 0 || restoring) {
+            return false;
+        }
+        refuseForce("another one was requested since");
+        forced = Optional.of(new ForceRequest(wanted.protocol(), how, search.rounds() + 1, outcome));
+        search.hurry(context.now());
+        return true;
+    }
+
+    /** A round has ended. Decides on the operator's request if all nodes in reach have been asked since, and returns true then. */
+    boolean decideForce() {
+        Optional<ForceRequest> due = forced.filter(request -> search.rounds() >= request.round());
+        due.ifPresent(this::force);
+        return due.isPresent();
+    }
+
+    private void force(ForceRequest request) {
+        Optional<String> better = search.seeds().betterThanRetained();
+        if (better.isPresent() && request.how() != Force.EVEN_IF_ORDERING) {
+            refuseForce(better.get());
+            search.pause(context.now());
+        } else if (state.retained().rank() == 0) {
+            refuseForce("this node has retained no state any more");
+        } else {
+            restore();
+        }
+    }
+
+    /** Refuses the operator's request, if there is one. */
+    void refuseForce(String why) {
+        forced.ifPresent(request -> settle(request, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, why)));
+        forced = Optional.empty();
+    }
+
+    private void settle(ForceRequest request, Outcome<StackChangeResult> outcome) {
+        context.executors().callbacks().execute(() -> request.outcome().complete(outcome));
+    }
+}

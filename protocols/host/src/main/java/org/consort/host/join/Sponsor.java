@@ -1,0 +1,406 @@
+package org.consort.host.join;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.context.HostSettings;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.membership.CrashReports;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.recovery.GroupRecovery;
+import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.state.GroupState;
+import org.consort.host.transfer.Credit;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.Heartbeat;
+import org.consort.host.wire.JoinRequest;
+import org.consort.host.wire.JoinResponse;
+import org.consort.host.wire.JoinResponse.Verdict;
+import org.consort.host.wire.ViewCodec;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.protocol.Block;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A member's side of a join: it answers requests by the {@link AdmissionPolicy}, sends joiners the state, and has the protocol admit them
+ * when they are ready. {@link Joiner} lists the steps. Group's thread.
+ */
+public final class Sponsor implements MembershipListener {
+
+    private static final long FAILURE_NANOS = 5_000_000_000L;
+    private static final Logger LOG = LoggerFactory.getLogger(Sponsor.class);
+    private static final int TRANSFER_LIMIT = 4;
+    private static final int UNANSWERED_LIMIT = 64;
+    private static final long BEHIND_BYTES = 1L << 26;
+    private static final int BREAKS_LIMIT = 64;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final AdmissionPolicy admission;
+    private final Joiner joiner;
+    private final GroupRecovery recovery;
+    private final CrashReports crashReports;
+    private final RemainingCopies remainingCopies;
+
+    private final long leaseNanos;
+    private final Map<MemberId, StateSender> transfers = new LinkedHashMap<>();
+    private String failure = "";
+    /** When the next joiner may try it again. */
+    private long failureEndNanos;
+
+    private final Map<MemberId, JoinRequest> unanswered = new HashMap<>();
+
+    /** How often joiners have fallen too far behind, by name. */
+    private final Map<String, Integer> breaks = new HashMap<>();
+
+    public Sponsor(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            FrameSender sender,
+            AdmissionPolicy admission,
+            Joiner joiner,
+            GroupRecovery recovery,
+            CrashReports crashReports,
+            RemainingCopies remainingCopies) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.sender = sender;
+        this.admission = admission;
+        this.joiner = joiner;
+        this.recovery = recovery;
+        this.crashReports = crashReports;
+        this.remainingCopies = remainingCopies;
+        HostSettings.Timing timing = context.settings().timing();
+        this.leaseNanos = 3 * timing.suspicionNanos();
+    }
+
+    /** The link to a node is up. The node may have sent its request before that. */
+    public void linked(MemberId to, long nowNanos) {
+        JoinRequest request = unanswered.remove(to);
+        if (request != null) {
+            asked(to, peers.pathTo(to), request, nowNanos);
+        }
+    }
+
+    /** A node asks to join. */
+    public void asked(MemberId from, NetworkPath path, JoinRequest request, long nowNanos) {
+        if (!request.joiner().id().equals(from)) {
+            throw new MalformedException(from + " asks for " + request.joiner().id());
+        }
+        peers.lease(from, path, request.address(), nowNanos + leaseNanos);
+        remainingCopies.asked(request, nowNanos);
+        JoinResponse response = isElsewhere(request, path) ? elsewhere() : response(request, nowNanos);
+        boolean sent = sender.send(from, FrameKind.JOIN_RESPONSE, response.write(new ByteWriter()), nowNanos);
+        if (!sent && unanswered.size() < UNANSWERED_LIMIT) {
+            unanswered.put(from, request);
+        }
+        if (sent && response.verdict() == Verdict.ACCEPTED) {
+            accept(request, nowNanos);
+        } else if (response.verdict() == Verdict.REFUSED) {
+            LOG.info("group={} joiner={} refused=\"{}\"", context.name(), from, response.why());
+        }
+    }
+
+    private boolean isElsewhere(JoinRequest request, NetworkPath path) {
+        // A node with the log of another group would move there in vain, return to where its log says, and begin again.
+        return context.phase() == Phase.MEMBER
+                && admission.otherLog(request).isEmpty()
+                && (path != state.mainPath() || !request.joiner().addresses().containsKey(path.transport));
+    }
+
+    private JoinResponse elsewhere() {
+        return say(Verdict.ELSEWHERE, "the group runs on transport '" + state.mainPath().transport + "'");
+    }
+
+    private JoinResponse response(JoinRequest request, long nowNanos) {
+        if (recovery.isReading() || recovery.hasLog()) {
+            return joiner.recovering(request);
+        }
+        if (crashReports.isReading()) {
+            return say(Verdict.WAIT, "this node reads with whom it was in the group");
+        }
+        if (context.phase() != Phase.MEMBER) {
+            return joiner.notInGroup(request);
+        }
+        MemberId id = request.joiner().id();
+        View view = state.view();
+        if (view.contains(id) && recovery.isServing()) {
+            return say(
+                    Verdict.WAIT,
+                    "the group was recovered, and continues with this node in it as soon as it has seen that");
+        }
+        if (view.contains(id)) {
+            return renew("this incarnation was admitted already and missed it", id);
+        }
+        Optional<String> clash = admission.refusal(request, view);
+        if (clash.isPresent()) {
+            return say(Verdict.REFUSED, clash.get());
+        }
+        Optional<MemberId> earlier = view.member(id.name()).map(Member::id);
+        if (earlier.isPresent() && !id.succeeds(earlier.get())) {
+            return renew("the group knows a later incarnation of this node, whose clock was set back", earlier.get());
+        }
+        if (earlier.isPresent()) {
+            return say(Verdict.WAIT, "the group has yet to remove an earlier incarnation of '" + id.name() + "'");
+        }
+        return answerLater(id, nowNanos);
+    }
+
+    /** The answer to a node that may join, but perhaps not now. */
+    private JoinResponse answerLater(MemberId id, long nowNanos) {
+        Optional<String> delay = admission.delay(id, nowNanos);
+        if (delay.isPresent()) {
+            return say(Verdict.WAIT, delay.get());
+        }
+        if (!failure.isEmpty() && nowNanos < failureEndNanos) {
+            return say(Verdict.WAIT, failure);
+        }
+        if (!transfers.containsKey(id) && transfers.size() >= TRANSFER_LIMIT) {
+            return say(Verdict.WAIT, context.self() + " serves " + TRANSFER_LIMIT + " joiners already");
+        }
+        // They may still have the group's state. The joiner has to know them if all others end.
+        List<String> missing = state.missing().names().stream()
+                .filter(name -> !name.equals(id.name()))
+                .toList();
+        return new JoinResponse(Verdict.ACCEPTED, "", state.mainPath().transport, state.memberAddresses(), 0, missing);
+    }
+
+    private JoinResponse renew(String why, MemberId latest) {
+        JoinResponse response = say(Verdict.RENEW, why);
+        return new JoinResponse(
+                response.verdict(), why, response.transport(), response.addresses(), latest.incarnation(), List.of());
+    }
+
+    private JoinResponse say(Verdict verdict, String why) {
+        String transport = context.phase() == Phase.MEMBER ? state.mainPath().transport : "";
+        long number = verdict == Verdict.WAIT ? remainingCopies.round() : 0;
+        return new JoinResponse(verdict, why, transport, state.memberAddresses(), number, List.of());
+    }
+
+    private void accept(JoinRequest request, long nowNanos) {
+        MemberId id = request.joiner().id();
+        StateSender present = transfers.get(id);
+        if (present != null && present.stream.confirmed() == 0 && !present.stream.isBroken()) {
+            // It asked again before it had the first answer: the transfer need not start again.
+            present.heardNanos = nowNanos;
+            return;
+        }
+        end(id);
+        // A joiner is least behind right after a snapshot. So a new snapshot is tried a few times before the joiner is
+        // allowed to be further behind.
+        long behind = BEHIND_BYTES << breaks.getOrDefault(id.name(), 0) / 4;
+        StateSender outgoing = new StateSender(
+                context,
+                state,
+                sender,
+                this::wroteState,
+                request.joiner(),
+                context.environment().random(),
+                behind,
+                nowNanos);
+        transfers.put(id, outgoing);
+        LOG.info("group={} joiner={} transfer=begins index={}", context.name(), id, state.lastIndex());
+        context.counters().add(Count.TRANSFERS_SENT);
+        outgoing.begin();
+    }
+
+    /** A joiner has processed part of its transfer. */
+    public void credit(MemberId from, ByteReader in, long nowNanos) {
+        long transfer = in.getLong();
+        Credit credit = new Credit(in.getLong(), in.getInt(), in.getLong());
+        in.atEnd();
+        StateSender outgoing = served(from, transfer, nowNanos);
+        if (outgoing != null && outgoing.transfer == transfer) {
+            outgoing.credit(credit, nowNanos);
+            if (!outgoing.isRecorded && outgoing.hasSentState()) {
+                outgoing.isRecorded = true;
+                // If this member fails now, the joiner may be the only one that has the state.
+                crashReports.remembers(outgoing.joiner);
+            }
+            if (outgoing.admitted && outgoing.stream.confirmed() == outgoing.stream.end()) {
+                arrived(from);
+            }
+        }
+    }
+
+    /**
+     * The transfer that a joiner refers to; null if there is none. Then the joiner is told so: it hears this member's heartbeats, and would
+     * wait forever for a stream that has ended.
+     */
+    private @Nullable StateSender served(MemberId from, long transfer, long nowNanos) {
+        StateSender outgoing = transfers.get(from);
+        // It received part of this transfer, and has started again since, so it knows nothing of the transfer any more.
+        boolean forgotten =
+                transfer == StateReceiver.NO_TRANSFER && outgoing != null && outgoing.stream.confirmed() > 0;
+        boolean another = transfer != StateReceiver.NO_TRANSFER && outgoing != null && outgoing.transfer != transfer;
+        if (forgotten) {
+            end(from);
+        }
+        if (outgoing == null || forgotten || another) {
+            sender.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
+            return null;
+        }
+        outgoing.heardNanos = nowNanos;
+        return outgoing;
+    }
+
+    /** A joiner is ready. It is admitted only if it is not far behind here, since the group's progress depends on all members. */
+    public void ready(MemberId from, ByteReader in, long nowNanos) {
+        if (context.phase() != Phase.MEMBER) {
+            return;
+        }
+        long transfer = in.getLong();
+        in.atEnd();
+        StateSender outgoing = served(from, transfer, nowNanos);
+        if (outgoing == null || outgoing.transfer != transfer) {
+            return;
+        }
+        if (outgoing.hasCaughtUp(nowNanos)
+                && !state.view().contains(from)
+                && state.view().member(from.name()).isEmpty()) {
+            if (admission.refusedByProtocol(outgoing.joiner, state.view()).isPresent()) {
+                // The group's stack has changed since it asked. It will ask again, and get the reason.
+                sender.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
+                crashReports.forget(from);
+                end(from);
+                return;
+            }
+            if (crashReports.remembers(outgoing.joiner)) {
+                state.protocol().admit(outgoing.joiner, nowNanos);
+            }
+        }
+    }
+
+    /** A heartbeat has arrived. Its sender may be a joiner. */
+    public void heard(MemberId from, Heartbeat heartbeat, long nowNanos) {
+        StateSender outgoing = transfers.get(from);
+        if (outgoing != null) {
+            outgoing.heardNanos = nowNanos;
+        }
+        if (heartbeat.member()) {
+            arrived(from);
+        }
+    }
+
+    /** A joiner is a member now, and no longer needs its sponsor. */
+    private void arrived(MemberId joiner) {
+        if (transfers.containsKey(joiner) && state.view().contains(joiner)) {
+            LOG.info("group={} joiner={} transfer=done", context.name(), joiner);
+            breaks.remove(joiner.name());
+            end(joiner);
+        }
+    }
+
+    /** A block was delivered here. */
+    public void delivered(Block block) {
+        if (!transfers.isEmpty()) {
+            transfers.values().forEach(outgoing -> outgoing.block(block));
+        }
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        if (!transfers.isEmpty()) {
+            ByteWriter bytes = new ByteWriter();
+            ViewCodec.write(bytes, view);
+            transfers.values().forEach(outgoing -> outgoing.view(view, bytes.toBytes()));
+        }
+    }
+
+    /** A transfer can follow the log through a vote, but not to another transport or past a forced change. */
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        if (cause != Cause.VOTED) {
+            close();
+        }
+    }
+
+    /**
+     * This member has written the group's state for a joiner, or could not do so.
+     *
+     * @param why it could not; empty if it could
+     */
+    private void wroteState(String why) {
+        failure = why.isEmpty() ? "" : context.self().name() + " can't give the group's state to joiners: " + why;
+        failureEndNanos = context.now() + FAILURE_NANOS;
+        context.statusChanged();
+    }
+
+    /** Why nobody can join here; empty if that is possible. */
+    public String warning() {
+        return failure;
+    }
+
+    /** Called after every burst. Sends what was delivered on to the joiners. */
+    public void burstEnd() {
+        if (!transfers.isEmpty()) {
+            transfers.values().forEach(outgoing -> outgoing.stream.pump());
+        }
+    }
+
+    /** At every tick. */
+    public void tick(long nowNanos) {
+        unanswered.keySet().removeIf(id -> peers.find(id) == null);
+        for (StateSender outgoing : List.copyOf(transfers.values())) {
+            MemberId id = outgoing.joiner.id();
+            peers.lease(id, "", nowNanos + leaseNanos);
+            Peer peer = peers.find(id);
+            boolean gone = peer == null || peer.isGone() || nowNanos - outgoing.heardNanos > leaseNanos;
+            if (gone
+                    || outgoing.stream.isBroken()
+                    || outgoing.admitted && !state.view().contains(id)) {
+                LOG.info("group={} joiner={} transfer={}", context.name(), id, gone ? "given-up" : "broken");
+                count(id, outgoing);
+                if (!outgoing.admitted && !state.view().contains(id)) {
+                    crashReports.forget(id);
+                }
+                end(id);
+            } else {
+                outgoing.tick();
+            }
+        }
+    }
+
+    private void count(MemberId id, StateSender outgoing) {
+        if (breaks.size() > UNANSWERED_LIMIT) {
+            breaks.clear();
+        }
+        if (outgoing.stream.isBroken()) {
+            breaks.merge(id.name(), 1, (before, one) -> Math.min(BREAKS_LIMIT, before + one));
+        }
+    }
+
+    public int transfers() {
+        return transfers.size();
+    }
+
+    private void end(MemberId id) {
+        StateSender outgoing = transfers.remove(id);
+        if (outgoing != null) {
+            outgoing.stream.close();
+        }
+    }
+
+    public void close() {
+        List.copyOf(transfers.keySet()).forEach(this::end);
+    }
+}

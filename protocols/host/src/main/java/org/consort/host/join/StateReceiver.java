@@ -1,0 +1,371 @@
+package org.consort.host.join;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.epochs.EarlyFrames;
+import org.consort.host.epochs.FrameOrigin;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.log.StateMachines;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.models.MemberModels;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.state.GroupState;
+import org.consort.host.transfer.ChunkReceiver;
+import org.consort.host.transfer.Credit;
+import org.consort.host.transfer.LogTail;
+import org.consort.host.transfer.Spool;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.ViewCodec;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The receiving end of a state transfer: a joiner with a sponsor. It takes the snapshot, then the tail of the log, links with all members,
+ * says that it is ready, and becomes a member with the view that contains it. Group's thread, except for restoring the models.
+ */
+public final class StateReceiver implements ChunkReceiver.Owner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateReceiver.class);
+
+    private static final int READY_LAG_BYTES = 1 << 18;
+    /** Stands for the number of a transfer that has not begun. */
+    static final long NO_TRANSFER = 0;
+
+    private static final long EARLY_LIMIT_BYTES = 1L << 26;
+
+    /** A transfer without progress is reported after this many silence limits. */
+    private static final int REPORT_FACTOR = 2;
+    /** It is restarted after this many. A large state may just take long to write, so each restart doubles that time. */
+    private static final long RESTART_FACTOR = 8;
+
+    private static final int DOUBLINGS_LIMIT = 8;
+
+    final MemberId sponsor;
+    private final MemberContext context;
+    private final GroupState state;
+    private final MemberModels models;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final Joiner joiner;
+    private final long silenceLimitNanos;
+    private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
+    private @Nullable ChunkReceiver stream;
+    private long transfer = NO_TRANSFER;
+    private long heardNanos;
+    private long receivedBytes;
+    private long progressNanos;
+    private boolean reportedStall;
+    private Optional<GroupSnapshot.Head> head = Optional.empty();
+    private boolean restoring;
+    private boolean closed;
+    private boolean saidReady;
+    private long readySinceNanos = Long.MAX_VALUE;
+
+    StateReceiver(
+            MemberContext context,
+            GroupState state,
+            MemberModels models,
+            Peers peers,
+            FrameSender sender,
+            Joiner joiner,
+            MemberId sponsor) {
+        this.context = context;
+        this.state = state;
+        this.models = models;
+        this.peers = peers;
+        this.sender = sender;
+        this.joiner = joiner;
+        this.sponsor = sponsor;
+        this.heardNanos = context.now();
+        this.progressNanos = heardNanos;
+        this.silenceLimitNanos = 2 * context.settings().timing().suspicionNanos();
+    }
+
+    /** The sponsor is alive. */
+    void heard(long nowNanos) {
+        heardNanos = nowNanos;
+    }
+
+    /** The transfer begins. */
+    public void begin(ByteReader in) {
+        long number = in.getLong();
+        long snapshotBytes = in.getLong();
+        in.atEnd();
+        if (snapshotBytes <= 0) {
+            throw new MalformedException("a snapshot of " + snapshotBytes + " bytes");
+        }
+        heardNanos = context.now();
+        if (stream == null) {
+            transfer = number;
+            models.renew();
+            Spool spool = new Spool(context.environment().dataDirectory());
+            stream = new ChunkReceiver(
+                    context.executors().transfer(),
+                    context::execute,
+                    this,
+                    spool,
+                    new ChunkReceiver.Sizes(
+                            snapshotBytes, context.settings().bounds().transferWindowBytes()));
+        } else if (number != transfer && !restoring) {
+            joiner.restart("the sponsor began another transfer", saidReady);
+        }
+    }
+
+    /** The sponsor no longer serves a transfer, or never did. */
+    public void ended(ByteReader in) {
+        long number = in.getLong();
+        in.atEnd();
+        if (number == transfer && !restoring) {
+            joiner.restart(sponsor + " has given up this node's transfer", saidReady);
+        }
+    }
+
+    /** A chunk came. */
+    public void chunk(ByteReader in, Slab slab) {
+        long number = in.getLong();
+        long offset = in.getLong();
+        long end = in.getLong();
+        int followed = in.getInt();
+        ChunkReceiver into = stream;
+        if (into == null || number != transfer) {
+            return;
+        }
+        heardNanos = context.now();
+        context.counters().add(Count.TRANSFER_RECEIVED_BYTES, in.remaining());
+        into.chunk(offset, end, followed, slab.slice(in.position(), in.remaining()));
+        follow();
+    }
+
+    @Override
+    public void credit(Credit credit) {
+        ByteWriter body = new ByteWriter()
+                .putLong(transfer)
+                .putLong(credit.offset())
+                .putInt(credit.repeats())
+                .putLong(credit.repeatFrom());
+        sender.send(sponsor, FrameKind.CREDIT, body, context.now());
+    }
+
+    @Override
+    public void failed(String why) {
+        joiner.restart(why, saidReady);
+    }
+
+    @Override
+    public void snapshotComplete(Spool spool) {
+        restoring = true;
+        context.explain("restoring the group's state, received from " + sponsor);
+        StateMachines machines = state.machines();
+        context.executors().transfer().execute(() -> restore(spool, machines));
+    }
+
+    private void restore(Spool spool, StateMachines machines) {
+        try {
+            GroupSnapshot.Head restored = GroupSnapshot.restore(spool, machines);
+            context.execute(() -> restored(restored));
+        } catch (OutOfMemoryError e) {
+            GroupSnapshot.outgrows(context);
+        } catch (IOException | RuntimeException | Error e) {
+            context.execute(() -> {
+                restoring = false;
+                if (!closed) {
+                    failed("the group's state could not be restored: " + e);
+                }
+            });
+        }
+    }
+
+    private void restored(GroupSnapshot.Head restored) {
+        restoring = false;
+        if (closed) {
+            return;
+        }
+        Optional<String> refusal = joiner.adopt(restored);
+        if (refusal.isPresent()) {
+            failed(refusal.get());
+            return;
+        }
+        head = Optional.of(restored);
+        follow();
+        tick(context.now());
+    }
+
+    /** True while another thread works on the models. */
+    boolean isRestoring() {
+        return restoring;
+    }
+
+    /** Whether this node has the group's state, as it was not long ago. */
+    boolean hasState() {
+        return head.isPresent();
+    }
+
+    /** Applies the part of the log's tail that has arrived. */
+    private void follow() {
+        ChunkReceiver from = stream;
+        if (from == null || head.isEmpty() || closed) {
+            return;
+        }
+        int at = 0;
+        Optional<ChunkReceiver.Record> next = from.next(at);
+        while (next.isPresent() && !closed) {
+            at += LogTail.HEADER + next.get().body().remaining();
+            apply(next.get());
+            next = closed ? Optional.empty() : from.next(at);
+        }
+        from.consumed(at);
+    }
+
+    private void apply(ChunkReceiver.Record record) {
+        ByteBuffer body = record.body();
+        if (record.kind() == LogTail.BLOCK) {
+            int origin = body.getInt();
+            int entries = body.getInt();
+            int length = body.remaining();
+            if (entries <= 0 || entries > Block.LIMIT_ENTRIES) {
+                throw new MalformedException("a block of " + entries + " entries");
+            }
+            Slab slab = Slab.of(body.slice());
+            Optional<String> lost = state.replay(new Block(origin, Delivery.ATOMIC, entries, slab, 0, length));
+            if (lost.isPresent()) {
+                failed(lost.get());
+            }
+        } else if (record.kind() == LogTail.VIEW) {
+            byte[] bytes = new byte[body.remaining()];
+            body.get(bytes);
+            View view = ViewCodec.readView(ByteReader.of(bytes));
+            if (view.contains(context.self())) {
+                joiner.admitted(view, early);
+            } else {
+                state.replay(view);
+            }
+        } else {
+            throw new MalformedException("a record of kind " + record.kind());
+        }
+    }
+
+    /** A protocol frame came before this member's machine began: a member is ahead of this one's sponsor. */
+    public void early(FrameOrigin frame, Slab slab, int offset, int length) {
+        if (!saidReady) {
+            return;
+        }
+        if (!early.add(frame, slab, offset, length)) {
+            context.counters().add(Count.FRAMES_EARLY_LOST);
+            joiner.restart("more than " + EARLY_LIMIT_BYTES + " bytes came from members before the view did", true);
+        }
+    }
+
+    void tick(long nowNanos) {
+        ChunkReceiver from = stream;
+        Peer peer = peers.find(sponsor);
+        boolean gone = peer == null || peer.isGone() || nowNanos - heardNanos > silenceLimitNanos;
+        if (gone && !restoring) {
+            joiner.restart(sponsor + ", which let this node in, is gone or silent", saidReady);
+            return;
+        }
+        peers.lease(sponsor, "", nowNanos + silenceLimitNanos);
+        if (from != null) {
+            from.remind();
+        } else {
+            // If the sponsor gave up before the transfer began, it answers this with ENDED.
+            credit(Credit.NONE);
+        }
+        if (head.isPresent() && from != null) {
+            approach(from, nowNanos);
+        }
+        checkProgress(nowNanos);
+    }
+
+    /** Heartbeats show only that the sponsor is alive. One of its models, or a disk, may still hang. */
+    private void checkProgress(long nowNanos) {
+        ChunkReceiver from = stream;
+        long received = from == null ? 0 : from.receivedBytes();
+        boolean hasAll = from != null && head.isPresent() && from.lagBytes() == 0;
+        if (received > receivedBytes || restoring || hasAll) {
+            if (reportedStall && !restoring && head.isEmpty()) {
+                context.explain("receiving the group's state from " + sponsor);
+            }
+            receivedBytes = received;
+            progressNanos = nowNanos;
+            reportedStall = false;
+            return;
+        }
+        long limitNanos = (RESTART_FACTOR << Math.min(DOUBLINGS_LIMIT, joiner.stalls())) * silenceLimitNanos;
+        if (nowNanos - progressNanos > limitNanos) {
+            joiner.stalled(sponsor, saidReady);
+        } else if (!reportedStall && nowNanos - progressNanos > REPORT_FACTOR * silenceLimitNanos) {
+            reportedStall = true;
+            String why = "the state transfer from " + sponsor + " makes no progress after " + received
+                    + " bytes: a snapshot there, or a disk, is slow or hangs. The transfer restarts after "
+                    + limitNanos / 1_000_000_000 + " s without progress";
+            LOG.warn("CONSORT-H505 group={} {}", context.name(), why);
+            context.explain(why);
+        }
+    }
+
+    /** Links with all members, and tells the sponsor when this node is ready. */
+    private void approach(ChunkReceiver from, long nowNanos) {
+        List<String> missing = new ArrayList<>();
+        for (Member member : state.findView().orElseThrow().members()) {
+            Peer peer =
+                    peers.lease(member.id(), state.mainPath(), state.addressOf(member), nowNanos + silenceLimitNanos);
+            if (peer.outUp) {
+                ByteWriter body = new ByteWriter().putText(peer.path.address);
+                sender.send(member.id(), FrameKind.APPROACH, body, nowNanos);
+            }
+            if (!peer.outUp || !peer.inUp) {
+                missing.add(member.name() + (peer.outUp ? " (no link from it)" : " (no link to it)"));
+            }
+        }
+        long backoffNanos =
+                context.group().exclusions().waitNanos(context.self().name(), nowNanos);
+        boolean isReady = missing.isEmpty() && backoffNanos == 0 && from.lagBytes() <= READY_LAG_BYTES;
+        readySinceNanos = isReady ? Math.min(readySinceNanos, nowNanos) : Long.MAX_VALUE;
+        if (!missing.isEmpty()) {
+            context.explain(
+                    "waiting for links with " + String.join(", ", missing) + " before the group admits this node");
+        } else if (backoffNanos > 0) {
+            context.explain(
+                    "this node was excluded too often; it joins again in " + (backoffNanos / 1_000_000_000 + 1) + " s");
+        } else if (!isReady) {
+            // Reported again when it has halved, not at every tick.
+            long least = Long.highestOneBit(from.lagBytes()) >> 10;
+            context.explain("catching up with the group: at least " + least + " KiB of the log behind");
+        } else if (joiner.requestAdmission()) {
+            saidReady = true;
+
+            context.explain("caught up and linked; waiting for the view with this node in it");
+            sender.send(sponsor, FrameKind.READY, new ByteWriter().putLong(transfer), nowNanos);
+        }
+    }
+
+    /** Since when only the view with this node in it is missing; {@link Long#MAX_VALUE} if something else is. */
+    public long readySinceNanos() {
+        return readySinceNanos;
+    }
+
+    void close() {
+        closed = true;
+        early.close();
+        ChunkReceiver open = stream;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,240 @@
+package org.consort.host.log;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.log.Reassembler.Partial;
+import org.consort.host.runtime.PrivateDirectory;
+import org.consort.host.transfer.Spool;
+import org.consort.host.transfer.StreamFraming;
+import org.consort.host.wire.ViewCodec;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.model.Snapshot;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A group's whole replicated state at one index. It is taken on the group's thread, which is fast, and written on the transfer executor.
+ *
+ * <p>A snapshot is a sequence of parts: the head, then one part for each unfinished large message, then one for each model.
+ */
+public final class GroupSnapshot {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshot.class);
+    private static final int VERSION = 5;
+    private static final int HEAD_LIMIT_BYTES = 1 << 24;
+
+    /**
+     * The state without that of the models.
+     *
+     * @param epoch that the group is in
+     * @param lastIndex the last entry that the state contains
+     * @param stack that the group runs on
+     * @param view the group's
+     * @param vote how far a change of the stack has come, as bytes
+     * @param duplicates the tables that detect duplicates, and the lineage, as bytes
+     * @param partials large messages that are incomplete
+     */
+    public record Head(
+            long epoch,
+            long lastIndex,
+            ProtocolStack stack,
+            View view,
+            byte[] vote,
+            byte[] duplicates,
+            List<Partial> partials) {}
+
+    /** The state of which snapshots are taken. Group's thread. */
+    public interface Source {
+        /** The whole replicated state as it is now. */
+        GroupSnapshot snapshot();
+
+        /** The index of the last entry that the state contains. */
+        long lastIndex();
+
+        /** Which model has no state now because its bundle is being updated; empty if all have one. */
+        Optional<String> missingModel();
+    }
+
+    private record Part(String name, Snapshot snapshot) {}
+
+    private final Head head;
+    private final List<Part> models = new ArrayList<>();
+    private boolean discarded;
+
+    private GroupSnapshot(Head head) {
+        this.head = head;
+    }
+
+    /** Takes the state as it is now. Group's thread. */
+    public static GroupSnapshot take(Head head, StateMachines models) {
+        GroupSnapshot snapshot = new GroupSnapshot(head);
+        for (StateMachines.Model model : models.all()) {
+            snapshot.models.add(new Part(model.name(), model.machine().snapshot()));
+        }
+        return snapshot;
+    }
+
+    /** Releases the snapshot, whether it was written or not. */
+    public void discard() {
+        if (!discarded) {
+            discarded = true;
+            models.forEach(model -> model.snapshot().close());
+        }
+    }
+
+    /** Writes the snapshot. Transfer executor. */
+    public void writeTo(OutputStream out) throws IOException {
+        try {
+            part(out, head());
+            for (Partial partial : head.partials()) {
+                try (OutputStream part = StreamFraming.to(out)) {
+                    part.write(partial.bytes(), 0, partial.received());
+                }
+            }
+            for (Part model : models) {
+                try (OutputStream part = StreamFraming.to(out)) {
+                    model.snapshot().writeTo(part);
+                }
+            }
+        } finally {
+            discard();
+        }
+    }
+
+    /** Writes the snapshot to a new file, or to none if it can't be written completely. Transfer executor. */
+    public void writeTo(Path file) throws IOException {
+        try {
+            Path folder = file.getParent();
+            if (folder != null) {
+                PrivateDirectory.create(folder);
+            }
+            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 16)) {
+                writeTo(out);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            discard();
+            Files.deleteIfExists(file);
+            throw e;
+        }
+    }
+
+    private byte[] head() {
+        ByteWriter out = new ByteWriter().putByte(VERSION).putLong(head.epoch()).putLong(head.lastIndex());
+        ProtocolStack stack = head.stack();
+        out.putText(stack.protocol()).putText(stack.transport()).putTexts(stack.settings());
+        ViewCodec.write(out, head.view());
+        out.putBytes(head.vote()).putBytes(head.duplicates());
+        out.putInt(head.partials().size());
+        head.partials().forEach(p -> out.putInt(p.ordinal()).putInt(p.whole()).putInt(p.received()));
+        ViewCodec.texts(out, models.stream().map(Part::name).toList());
+        return out.toBytes();
+    }
+
+    private static void part(OutputStream out, byte[] bytes) throws IOException {
+        try (OutputStream part = StreamFraming.to(out)) {
+            part.write(bytes);
+        }
+    }
+
+    /**
+     * Restores the models from a snapshot. Transfer executor, while nothing else uses the models.
+     *
+     * @throws IOException if the bytes make no sense
+     */
+    public static Head restore(Spool spool, StateMachines models) throws IOException {
+        try (InputStream in = new BufferedInputStream(spool.open(), 1 << 16)) {
+            return restore(in, models);
+        }
+    }
+
+    /**
+     * The group's state does not fit into this JVM. Another attempt would only burden the other members, so this member ends and says what
+     * to do.
+     */
+    public static void outgrows(MemberContext context) {
+        String why = "the group's state needs more memory than this JVM may take ("
+                + (Runtime.getRuntime().maxMemory() >> 20)
+                + " MiB): give it more with -Xmx, as much as the other members have, and start the node again";
+        LOG.error("CONSORT-H110 group={} member={} {}", context.name(), context.self(), why);
+        context.execute(() -> context.finish(End.FAILED, why));
+    }
+
+    /** Reads all but the models' states. */
+    public static Head readHead(InputStream in) throws IOException {
+        try {
+            InputStream headPart = StreamFraming.from(in);
+            byte[] bytes = headPart.readNBytes(HEAD_LIMIT_BYTES);
+            StreamFraming.skip(headPart);
+            return readHead(ByteReader.of(bytes), in, new ArrayList<>());
+        } catch (MalformedException e) {
+            throw new IOException("the snapshot makes no sense: " + e.getMessage(), e);
+        }
+    }
+
+    /** The same from any stream. */
+    public static Head restore(InputStream in, StateMachines models) throws IOException {
+        try {
+            InputStream headPart = StreamFraming.from(in);
+            byte[] bytes = headPart.readNBytes(HEAD_LIMIT_BYTES);
+            StreamFraming.skip(headPart);
+            List<String> names = new ArrayList<>();
+            Head head = readHead(ByteReader.of(bytes), in, names);
+            for (String name : names) {
+                StateMachines.Model model = models.all().stream()
+                        .filter(candidate -> candidate.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(() -> new IOException("the group carries '" + name + "', which is not here"));
+                InputStream part = StreamFraming.from(in);
+                model.machine().restore(part);
+                StreamFraming.skip(part);
+            }
+            return head;
+        } catch (MalformedException e) {
+            throw new IOException("the snapshot makes no sense: " + e.getMessage(), e);
+        }
+    }
+
+    private static Head readHead(ByteReader head, InputStream in, List<String> names) throws IOException {
+        int version = head.getByte();
+        if (version != VERSION) {
+            throw new IOException("a snapshot of version " + version + "; this node reads " + VERSION);
+        }
+        long epoch = head.getLong();
+        long lastIndex = head.getLong();
+        ProtocolStack stack = new ProtocolStack(head.getText(), head.getText(), head.getTexts());
+        View view = ViewCodec.readView(head);
+        byte[] vote = head.getBytes(HEAD_LIMIT_BYTES);
+        byte[] duplicates = head.getBytes(HEAD_LIMIT_BYTES);
+        List<Partial> partials = new ArrayList<>();
+        int count = head.count(Integer.MAX_VALUE, 3 * Integer.BYTES);
+        for (int i = 0; i < count; i++) {
+            int ordinal = head.getInt();
+            int whole = head.getInt();
+            int received = head.getInt();
+            InputStream part = StreamFraming.from(in);
+            byte[] bytes = part.readNBytes(received);
+            StreamFraming.skip(part);
+            if (bytes.length != received || whole < received) {
+                throw new IOException("an unfinished message of " + received + " bytes is cut short");
+            }
+            partials.add(new Partial(ordinal, whole, received, bytes));
+        }
+        names.addAll(ViewCodec.texts(head));
+        head.atEnd();
+        return new Head(epoch, lastIndex, stack, view, vote, duplicates, partials);
+    }
+}

@@ -1,0 +1,325 @@
+package org.consort.host.log;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.consort.Delivery;
+import org.consort.GroupListener;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Receipt;
+import org.consort.View;
+import org.consort.host.context.GroupContext;
+import org.consort.host.metrics.GroupCounters;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.runtime.Callbacks;
+import org.consort.host.runtime.InvariantViolation;
+import org.consort.host.runtime.Listeners;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.wire.Entries;
+import org.consort.spi.ByteReader;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+
+/**
+ * Applies every entry of the log once, in order, to this member's models: the replicated state of a group at one member. Group's thread.
+ * Allocates nothing per entry, except what a model or a listener asks for.
+ */
+public final class LogApplier {
+
+    /** The entries of the log that are for the host itself. */
+    public interface HostEntries {
+        /** Answers to a vote. The payload is borrowed. */
+        void tally(Slab slab, int offset, int length, long index);
+
+        /** A proposal of another stack, or an answer to one. The payload is borrowed. */
+        void stack(ByteReader payload, Member origin, long index);
+    }
+
+    private final MemberId self;
+    private final SubmissionQueue submissions;
+    private final Callbacks callbacks;
+    private final Listeners listeners;
+    private final GroupCounters counters;
+    private final HostEntries hostEntries;
+    private final LogEntry entry = new LogEntry();
+    private final DuplicateFilter[] filters = new DuplicateFilter[Delivery.values().length];
+    private final Reassembler[] reassemblers = new Reassembler[Delivery.values().length];
+
+    private final SubmissionIds submissionIds = new SubmissionIds();
+    private final Lineage lineage = new Lineage();
+
+    private volatile StateMachines models = new StateMachines(List.of());
+    private Optional<View> view = Optional.empty();
+    private long lastIndex;
+    private int done;
+
+    public LogApplier(MemberId self, SubmissionQueue submissions, GroupContext host, HostEntries hostEntries) {
+        this.self = self;
+        this.submissions = submissions;
+        this.callbacks = host.executors().callbacks();
+        this.listeners = host.status().listeners();
+        this.counters = host.counters();
+
+        this.hostEntries = hostEntries;
+        for (Delivery level : Delivery.values()) {
+            filters[level.ordinal()] = new DuplicateFilter();
+            reassemblers[level.ordinal()] = new Reassembler();
+        }
+    }
+
+    public StateMachines models() {
+        return models;
+    }
+
+    /** Starts again with other machines, before a state is restored into them. */
+    public void replaceModels(Supplier<StateMachines> with) {
+        models.stop();
+        models = with.get();
+    }
+
+    public Optional<View> view() {
+        return view;
+    }
+
+    /** The index of the last entry delivered. */
+    public long lastIndex() {
+        return lastIndex;
+    }
+
+    /** The replicated table: equal at all members. */
+    public DuplicateFilter duplicates() {
+        return filters[Delivery.ATOMIC.ordinal()];
+    }
+
+    /** The replicated table of messages that are delivered once for each id. */
+    public SubmissionIds submissionIds() {
+        return submissionIds;
+    }
+
+    /** The fingerprint of the group's history. */
+    public Lineage lineage() {
+        return lineage;
+    }
+
+    /** Takes over both tables and the lineage. */
+    public void adoptDuplicates(ByteReader tables) {
+        duplicates().read(tables);
+        submissionIds.read(tables);
+        lineage.read(tables);
+    }
+
+    /** The replicated reassembly: equal at all members. */
+    public Reassembler reassembler() {
+        return reassemblers[Delivery.ATOMIC.ordinal()];
+    }
+
+    /** Begins at an index of the log that the tables and models have reached already. */
+    public void begin(View at, long index) {
+        lastIndex = index;
+        enter(at);
+    }
+
+    /** The log has a view here. */
+    public void install(View next) {
+        InvariantViolation.check(next.index() == lastIndex + 1, "a view at %d after entry %d", next.index(), lastIndex);
+        lastIndex = next.index();
+        lineage.install(view.orElse(next), next);
+        enter(next);
+    }
+
+    /** The same view, with its members at other addresses. */
+    public void moved(View same) {
+        InvariantViolation.check(same.number() == number(), "view %d in the place of %d", same.number(), number());
+        view = Optional.of(same);
+    }
+
+    private void enter(View next) {
+        view = Optional.of(next);
+        for (int level = 0; level < filters.length; level++) {
+            filters[level].retain(next);
+            reassemblers[level].retain(next);
+        }
+        models.viewChanged(next);
+    }
+
+    /** Delivers a block. */
+    public void deliver(Block block, long firstIndex, long epoch) {
+        DuplicateFilter duplicates = filters[block.level().ordinal()];
+        boolean atomic = block.level() == Delivery.ATOMIC;
+        if (atomic) {
+            InvariantViolation.check(
+                    firstIndex == lastIndex + 1, "a block at %d after entry %d", firstIndex, lastIndex);
+        }
+        int row = duplicates.row(block.origin());
+        InvariantViolation.check(row >= 0, "a block of ordinal %d, which is not in view %d", block.origin(), number());
+        String fault = Entries.fault(block.slab().bytes(), block.offset(), block.length(), block.entries());
+        if (fault.isEmpty()) {
+            long seq = Entries.seq(block.slab().bytes(), block.offset());
+            int known = known(duplicates.watermark(row), seq, block.entries(), atomic);
+            apply(block, firstIndex, epoch, known);
+            duplicates.advance(row, Math.max(duplicates.watermark(row), seq + block.entries() - 1));
+            counters.add(Count.DUPLICATES_REMOVED, known);
+        } else {
+            // The same bytes are refused by the same rule at every member, so the replicas stay equal.
+            counters.add(Count.BLOCKS_BAD);
+        }
+        if (atomic) {
+            lastIndex += block.entries();
+        }
+    }
+
+    /** Whether a block comes from a member of the view. */
+    public boolean knows(Block block) {
+        return filters[block.level().ordinal()].row(block.origin()) >= 0;
+    }
+
+    /** How many of a block's first entries were delivered before. */
+    private static int known(long watermark, long firstSeq, int entries, boolean gapless) {
+        InvariantViolation.check(
+                !gapless || firstSeq <= watermark + 1, "sequence number %d comes after %d", firstSeq, watermark);
+        return (int) Math.max(0, Math.min(entries, watermark + 1 - firstSeq));
+    }
+
+    private void apply(Block block, long firstIndex, long epoch, int known) {
+        Member origin = view.orElseThrow().members().get(filters[block.level().ordinal()].row(block.origin()));
+        boolean local = origin.id().equals(self);
+        DeliveryTask delivery = new DeliveryTask(origin.id(), block.level(), epoch, firstIndex);
+        ByteBuffer bytes = block.slab().bytes();
+        if (local) {
+            long seq = Entries.seq(bytes, block.offset());
+            delivery.answers(submissions.claim(block.level(), seq, block.entries()));
+        }
+        entry.from(origin, local, epoch);
+        try {
+            all(block, firstIndex, known, delivery);
+        } catch (Exception | Error e) {
+            callbacks.execute(() -> delivery.unknown("this member failed while it applied the entry: " + e));
+            throw e;
+        }
+        entry.clear();
+        if (!delivery.isEmpty()) {
+            callbacks.execute(delivery, delivery.heldBytes());
+        }
+    }
+
+    private void all(Block block, long firstIndex, int known, DeliveryTask delivery) {
+        ByteBuffer bytes = block.slab().bytes();
+        int at = block.offset();
+        for (done = 0; done < block.entries(); done++) {
+            if (done >= known) {
+                one(block, at, firstIndex, delivery);
+            }
+            at += Entries.HEADER + Entries.length(bytes, at);
+        }
+    }
+
+    private void one(Block block, int at, long firstIndex, DeliveryTask delivery) {
+        long index = block.level() == Delivery.ATOMIC ? firstIndex + done : firstIndex;
+        ByteBuffer bytes = block.slab().bytes();
+        int payload = at + Entries.HEADER;
+        int length = Entries.length(bytes, at);
+        int target = Entries.target(bytes, at);
+        int kind = Entries.kind(bytes, at);
+        if (block.level() == Delivery.ATOMIC && (kind == Entries.MESSAGE || kind == Entries.FRAGMENT)) {
+            lineage.applied();
+        }
+        switch (kind) {
+            case Entries.MESSAGE -> {
+                if (isMessage(target)) {
+                    List<GroupListener> to = listeners.now();
+                    if (isNews(target, entry.at(index, block.slab(), payload, length), delivery) && !to.isEmpty()) {
+                        delivery.message(block, to, done, at);
+                    }
+                } else {
+                    dispatch(block.level(), target, entry.at(index, block.slab(), payload, length), delivery);
+                }
+            }
+            case Entries.FRAGMENT -> fragment(block, at, index, delivery);
+            case Entries.TALLY -> hostEntries.tally(block.slab(), payload, length, index);
+            case Entries.STACK ->
+                hostEntries.stack(new ByteReader(block.slab(), payload, length), origin(block), index);
+            case Entries.BARRIER -> {
+                // Its submitter only needs to know that it was delivered.
+            }
+            default -> counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+        }
+    }
+
+    private static boolean isMessage(int target) {
+        return target == Entries.MESSAGE_TARGET || target == Entries.ONCE_TARGET;
+    }
+
+    /** False for a message whose id is in the log already. Its submitter gets the receipt of the first one. */
+    private boolean isNews(int target, LogEntry message, DeliveryTask delivery) {
+        if (target == Entries.MESSAGE_TARGET) {
+            return true;
+        }
+        int id = message.length() == 0 ? 0 : message.slab().bytes().get(message.offset()) & 0xff;
+        if (id == 0 || id >= message.length() || !delivery.isInLog()) {
+            counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+            return false;
+        }
+        Optional<Receipt> known = submissionIds.take(
+                message.slab().slice(message.offset() + 1, id), new Receipt(message.epoch(), message.index()));
+        known.ifPresent(first -> {
+            counters.add(Count.DUPLICATES_REMOVED);
+            delivery.earlier(done, first);
+        });
+        return known.isEmpty();
+    }
+
+    private Member origin(Block block) {
+        return view.orElseThrow().members().get(duplicates().row(block.origin()));
+    }
+
+    private void dispatch(Delivery level, int target, LogEntry shown, DeliveryTask delivery) {
+        StateMachines.Model model = models.at(target);
+        if (model == null) {
+            counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+            return;
+        }
+        try {
+            if (level == Delivery.ATOMIC) {
+                ByteBuffer result = model.machine().apply(shown);
+                if (shown.isLocal()) {
+                    delivery.result(done, result);
+                }
+            } else {
+                model.machine().receive(shown);
+            }
+        } catch (RuntimeException e) {
+            throw new IllegalStateException("model '" + model.name() + "' has thrown " + e, e);
+        }
+    }
+
+    private void fragment(Block block, int at, long index, DeliveryTask delivery) {
+        ByteBuffer bytes = block.slab().bytes();
+        int target = Entries.target(bytes, at);
+        Optional<Slab> whole = reassemblers[block.level().ordinal()].add(
+                block.origin(), bytes, at + Entries.HEADER, Entries.length(bytes, at));
+        if (whole.isEmpty()) {
+            return;
+        }
+        Slab message = whole.get();
+        if (isMessage(target)) {
+            List<GroupListener> to = listeners.now();
+            LogEntry shown = entry.at(index, message, 0, message.bytes().capacity());
+            if (isNews(target, shown, delivery) && !to.isEmpty()) {
+                delivery.large(to, done, message.bytes().array(), target == Entries.ONCE_TARGET);
+            }
+        } else {
+            dispatch(
+                    block.level(),
+                    target,
+                    entry.at(index, message, 0, message.bytes().capacity()),
+                    delivery);
+        }
+        message.release();
+    }
+
+    private long number() {
+        return view.map(View::number).orElse(0L);
+    }
+}

@@ -1,0 +1,66 @@
+package org.consort.host.log;
+
+import java.util.Arrays;
+import java.util.List;
+import org.consort.View;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.protocol.Tally;
+import org.jspecify.annotations.Nullable;
+
+/** The models' state machines of one incarnation, found by the target hash that entries carry. One machine can replace another. Group's thread. */
+public final class StateMachines {
+
+    /** One model. */
+    public record Model(String name, int target, StateMachine machine) {}
+
+    private final int[] targets;
+    private final Model[] byTarget;
+
+    public StateMachines(List<Model> all) {
+        this.byTarget = all.toArray(new Model[0]);
+        this.targets = all.stream().mapToInt(Model::target).toArray();
+    }
+
+    public List<Model> all() {
+        return List.copyOf(Arrays.asList(byTarget));
+    }
+
+    /** The model an entry is for; null if there is none. */
+    @Nullable
+    public Model at(int target) {
+        for (int i = 0; i < targets.length; i++) {
+            if (targets[i] == target) {
+                return byTarget[i];
+            }
+        }
+        return null;
+    }
+
+    public Model number(int slot) {
+        return byTarget[slot];
+    }
+
+    /** Another machine serves this slot's model from now on. */
+    public void replace(int slot, StateMachine machine) {
+        Model before = byTarget[slot];
+        byTarget[slot] = new Model(before.name(), before.target(), machine);
+    }
+
+    public void viewChanged(View view) {
+        for (Model model : byTarget) {
+            model.machine().viewChanged(view);
+        }
+    }
+
+    public void tallied(Tally tally, long index) {
+        for (Model model : byTarget) {
+            model.machine().tallied(tally, index);
+        }
+    }
+
+    public void stop() {
+        for (Model model : byTarget) {
+            model.machine().stop();
+        }
+    }
+}

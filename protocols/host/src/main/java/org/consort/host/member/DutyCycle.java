@@ -1,0 +1,101 @@
+package org.consort.host.member;
+
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.runtime.InvariantViolation;
+
+/**
+ * The rhythm of the group's thread. It handles frames and events as they arrive. At the end of each burst it sends everything that waits
+ * together, and sets the timer. Nothing in it blocks.
+ */
+final class DutyCycle {
+
+    /** What the member does in a cycle. */
+    interface Work {
+        /** Does what was deferred until the protocol had returned, and sends everything that waits. */
+        void endBurst(long nowNanos);
+
+        /** Runs after that, outside the cycle, and may end the member. */
+        void afterBurst(long nowNanos);
+
+        /** Runs the timers that are due. */
+        void deadline(long nowNanos);
+
+        /** When the next timer is due. */
+        long nextDeadlineNanos();
+
+        /** Does the periodic work. */
+        void tick(long nowNanos);
+    }
+
+    private final MemberContext context;
+    private final Work work;
+    private final long tickNanos;
+    private final long joinTickNanos;
+    private boolean inCycle;
+    private long nextTickNanos;
+    private long wakeNanos = Long.MAX_VALUE;
+    private volatile long tickedNanos;
+
+    DutyCycle(MemberContext context, Work work, long tickNanos) {
+        this.context = context;
+        this.work = work;
+        this.tickedNanos = context.now();
+        this.tickNanos = tickNanos;
+        this.joinTickNanos = Math.max(1, context.settings().timing().joinRetryNanos() / 8);
+    }
+
+    /** Ends a burst of frames, events or tasks. */
+    void end() {
+        if (inCycle || context.phase() == Phase.OVER) {
+            return;
+        }
+        InvariantViolation.check(
+                context.executor().isCurrent(),
+                "a duty cycle on another thread than the member's, in epoch %d, at %d ns",
+                context.status().epoch(),
+                tickedNanos);
+        inCycle = true;
+        try {
+            work.endBurst(context.now());
+        } finally {
+            inCycle = false;
+        }
+        work.afterBurst(context.now());
+        arm();
+    }
+
+    /** A deadline has passed. */
+    void deadline(long now) {
+        wakeNanos = Long.MAX_VALUE;
+        work.deadline(now);
+        if (now >= nextTickNanos) {
+            nextTickNanos = now + (context.phase() == Phase.JOINING ? joinTickNanos : tickNanos);
+            tickedNanos = now;
+            work.tick(now);
+        }
+    }
+
+    /** When the group's thread last ran its periodic work. Any thread. */
+    long tickedNanos() {
+        return tickedNanos;
+    }
+
+    /** Sets the timer again, since another thread runs the timers from now on. */
+    void rearm() {
+        wakeNanos = Long.MAX_VALUE;
+        nextTickNanos = Math.min(nextTickNanos, context.now());
+    }
+
+    private void arm() {
+        if (context.phase() == Phase.OVER) {
+            return;
+        }
+        long next = Math.min(nextTickNanos, work.nextDeadlineNanos());
+        // A time that has passed is set again: an OutOfMemoryError may have cost the timer.
+        if (next != wakeNanos || next <= context.now()) {
+            wakeNanos = next;
+            context.executor().wakeAt(next);
+        }
+    }
+}

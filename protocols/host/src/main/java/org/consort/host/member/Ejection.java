@@ -1,0 +1,122 @@
+package org.consort.host.member;
+
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.Outcome.Reason;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.join.Sponsor;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.ordering.VoteAnswers;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.state.GroupState;
+import org.consort.host.submission.SubmissionQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes members that a model ejects. An ejected member leaves gracefully as soon as it knows, so that the others need no quorum without
+ * it and lose nothing that only it holds. Then it rejoins with the group's state. The others give it {@code leave.timeout.ms} to do so.
+ * After that they treat it as gone until it is, since it may be unable to apply the entry that ejects it. Group's thread.
+ *
+ * <p>Meanwhile its state can't be trusted: it takes no submissions, answers no votes, and sponsors no joiners.
+ */
+final class Ejection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Ejection.class);
+    private static final int WHY_LIMIT = 500;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final SubmissionQueue submissions;
+    private final Sponsor sponsor;
+    private final VoteAnswers votes;
+    private final long leaveNanos;
+    private final long suspicionNanos;
+
+    private long leaveFromNanos;
+    private long leaveUntilNanos;
+
+    Ejection(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            SubmissionQueue submissions,
+            Sponsor sponsor,
+            VoteAnswers votes) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.submissions = submissions;
+        this.sponsor = sponsor;
+        this.votes = votes;
+        this.leaveNanos = context.settings().timing().leaveNanos();
+        this.suspicionNanos = context.settings().timing().suspicionNanos();
+    }
+
+    /** A model ejects a member: this one, or another one of the view. */
+    void eject(MemberId member, String because, long nowNanos) {
+        String cut = because.length() > WHY_LIMIT ? because.substring(0, WHY_LIMIT) + "…" : because;
+        if (member.equals(context.self())) {
+            ejectSelf("ejected: " + cut, nowNanos);
+            return;
+        }
+        Peer peer = peers.find(member);
+        if (peer != null && peer.member && peer.ejectedFromNanos == Long.MAX_VALUE) {
+            LOG.warn("CONSORT-H201 group={} member={} ejected why=\"{}\"", context.name(), member, cut);
+            context.counters().add(Count.EJECTIONS);
+            peer.ejectedFromNanos = nowNanos + leaveNanos;
+        }
+    }
+
+    private void ejectSelf(String why, long nowNanos) {
+        if (context.isLeaving()) {
+            return;
+        }
+        context.ejected(false, why);
+        if (context.phase() == Phase.JOINING) {
+            context.finish(End.EJECTED, why);
+        } else if (state.isAlone()) {
+            stay();
+        } else {
+            LOG.warn(
+                    "CONSORT-H202 group={} member={} leaves to rejoin why=\"{}\"", context.name(), context.self(), why);
+            context.counters().add(Count.EJECTIONS);
+            context.ejected(true, why);
+            // If all members failed at the same entry, one has to stay, or the group's state is lost with the last one.
+            boolean oldest = state.view().rankOf(context.self()) == 0;
+            leaveFromNanos = oldest ? nowNanos + suspicionNanos : nowNanos;
+            leaveUntilNanos = leaveFromNanos + leaveNanos;
+            submissions.refuse(Reason.NOT_A_MEMBER, why);
+            sponsor.close();
+            tick(nowNanos);
+        }
+    }
+
+    void tick(long nowNanos) {
+        if (!context.isEjected() || context.isLeaveRequested()) {
+            return;
+        }
+        if (state.isAlone()) {
+            context.ejected(false, context.ejection());
+            stay();
+            submissions.open();
+            votes.resubmit();
+        } else if (nowNanos >= leaveUntilNanos) {
+            context.finish(End.EJECTED, context.ejection());
+        } else if (nowNanos >= leaveFromNanos) {
+            state.protocol().leave(nowNanos);
+        }
+    }
+
+    private void stay() {
+        String explained = context.ejection() + "; but it stays, since no other member has the group's state";
+        if (!context.status().stateDetail().equals(explained)) {
+            LOG.error("CONSORT-H203 group={} member={} {}", context.name(), context.self(), explained);
+            context.status().state(Group.State.ACTIVE, explained);
+        }
+    }
+}

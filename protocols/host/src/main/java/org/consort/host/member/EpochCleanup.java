@@ -1,0 +1,90 @@
+package org.consort.host.member;
+
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.peers.NetworkPaths;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.recovery.GroupRecovery;
+import org.consort.host.storage.LogStorage;
+import org.consort.host.update.ProtocolBundleUpdate;
+import org.consort.host.wire.Heartbeat;
+
+/** Releases what past epochs have left, once no member needs it any more. Group's thread. */
+final class EpochCleanup implements MembershipListener {
+
+    private final MemberContext context;
+    private final Epochs epochs;
+    private final Peers peers;
+    private final NetworkPaths paths;
+    private final LogStorage storage;
+    private final GroupRecovery recovery;
+    private final ProtocolBundleUpdate protocolUpdate;
+
+    EpochCleanup(
+            MemberContext context,
+            Epochs epochs,
+            Peers peers,
+            NetworkPaths paths,
+            LogStorage storage,
+            GroupRecovery recovery,
+            ProtocolBundleUpdate protocolUpdate) {
+        this.context = context;
+        this.epochs = epochs;
+        this.peers = peers;
+        this.paths = paths;
+        this.storage = storage;
+        this.recovery = recovery;
+        this.protocolUpdate = protocolUpdate;
+    }
+
+    /** A heartbeat has arrived. */
+    void heard(Peer from, Heartbeat heartbeat) {
+        if (heartbeat.epoch() > from.epoch) {
+            from.epoch = heartbeat.epoch();
+            tick();
+        }
+    }
+
+    /** Called at every tick, and when a member reports that it has begun another epoch. */
+    void tick() {
+        boolean none = epochs.retired() == 0 && !recovery.isServing() && !paths.isLeaving() && !storage.hasOlder();
+        boolean awaited = storage.isAwaited();
+        if (none || !awaited && !storage.hasBegun()) {
+            return;
+        }
+        for (Peer peer : peers.members()) {
+            if (peer.epoch < epochs.number()) {
+                return;
+            }
+        }
+        epochs.closeRetired();
+        if (awaited) {
+            // The old version of the protocol is released. What it wrote stays until the next version's log has begun
+            // on disk.
+            storage.leaveOlder();
+            protocolUpdate.tick(context.now());
+            return;
+        }
+        paths.leave();
+        recovery.retire();
+        storage.dropOlder();
+        protocolUpdate.tick(context.now());
+    }
+
+    /**
+     * After a forced change, machines of past epochs no longer answer, since other members could rely on their answers to continue.
+     * Their files stay for a restart until the current epoch is on disk.
+     */
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        if (cause != Cause.FORCED) {
+            return;
+        }
+        epochs.closeRetired();
+        recovery.retire();
+        storage.leaveOlder();
+    }
+}

@@ -1,0 +1,104 @@
+package org.consort.host.member;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.consort.MemberId;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.epochs.FrameOrigin;
+import org.consort.host.epochs.ProtocolDriver;
+import org.consort.host.join.Joiner;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.recovery.GroupRecovery;
+import org.consort.host.wire.FrameKind;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+
+/** Passes each frame that arrives to the protocol of its epoch, or to the part that handles its {@link FrameKind}. Group's thread. */
+final class FrameDispatcher {
+
+    /** One of the host's own frames. It is borrowed. */
+    record Received(MemberId from, NetworkPath path, ByteReader body, Slab slab, long nowNanos) {}
+
+    /** Handles the frames of a node that this member is in touch with. */
+    interface PeerHandler {
+        void handle(Peer from, ByteReader body, long nowNanos);
+    }
+
+    private final MemberContext context;
+    private final Peers peers;
+    private final ProtocolDriver driver;
+    private final GroupRecovery recovery;
+    private final Joiner joiner;
+    private final Map<Integer, Consumer<Received>> handlers = new HashMap<>();
+
+    FrameDispatcher(MemberContext context, Peers peers, ProtocolDriver driver, GroupRecovery recovery, Joiner joiner) {
+        this.context = context;
+        this.peers = peers;
+        this.driver = driver;
+        this.recovery = recovery;
+        this.joiner = joiner;
+    }
+
+    /** Frames of this kind are accepted from any node. */
+    void fromAnyNode(int kind, Consumer<Received> handler) {
+        handlers.put(kind, handler);
+    }
+
+    /** Frames of this kind are accepted from peers only, and are otherwise ignored. */
+    void fromPeer(int kind, PeerHandler handler) {
+        fromAnyNode(kind, frame -> {
+            Peer peer = peers.find(frame.from());
+            if (peer != null) {
+                handler.handle(peer, frame.body(), frame.nowNanos());
+            }
+        });
+    }
+
+    /**
+     * Handles a whole frame.
+     *
+     * @throws MalformedException if it is invalid
+     */
+    void dispatch(MemberId from, NetworkPath path, Slab slab, int offset, int length) {
+        Peer peer = peers.find(from);
+        if (peer != null) {
+            peer.heard();
+        }
+        if (length < FrameKind.HEADER) {
+            throw new MalformedException("a frame of " + length + " bytes");
+        }
+        int kind = slab.bytes().get(offset) & 0xff;
+        int body = offset + FrameKind.HEADER;
+        if (kind == FrameKind.PROTOCOL) {
+            protocolFrame(
+                    new FrameOrigin(from, slab.bytes().getInt(offset + 1), path),
+                    slab,
+                    body,
+                    length - FrameKind.HEADER);
+            return;
+        }
+        Consumer<Received> handler = handlers.get(kind);
+        if (handler != null) {
+            handler.accept(new Received(
+                    from, path, new ByteReader(slab, body, length - FrameKind.HEADER), slab, context.now()));
+        } else if (peer != null) {
+            throw new MalformedException("frames of kind " + kind + " are not known");
+        }
+    }
+
+    private void protocolFrame(FrameOrigin frame, Slab slab, int offset, int length) {
+        if (recovery.frame(frame, slab, offset, length)) {
+            return;
+        }
+        if (context.phase() == Phase.MEMBER) {
+            driver.frame(frame, slab, offset, length);
+        } else {
+            joiner.receiver().ifPresent(coming -> coming.early(frame, slab, offset, length));
+        }
+    }
+}

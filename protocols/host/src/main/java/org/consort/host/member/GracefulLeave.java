@@ -1,0 +1,71 @@
+package org.consort.host.member;
+
+import org.consort.Outcome.Reason;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.state.GroupState;
+import org.consort.host.submission.SubmissionQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Leaves the group gracefully: accepts no more submissions, waits a while for those that were accepted, then asks for a view without this
+ * member.
+ */
+final class GracefulLeave {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GracefulLeave.class);
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final SubmissionQueue submissions;
+
+    private long drainUntilNanos;
+    private long leaveUntilNanos;
+
+    GracefulLeave(MemberContext context, GroupState state, SubmissionQueue submissions) {
+        this.context = context;
+        this.state = state;
+        this.submissions = submissions;
+    }
+
+    /** Begins to leave. */
+    void begin() {
+        if (context.isLeaveRequested()) {
+            return;
+        }
+        context.requestLeave();
+        long now = context.now();
+        long limit = context.settings().timing().leaveNanos();
+        drainUntilNanos = now + limit / 2;
+        leaveUntilNanos = now + limit;
+        LOG.info("group={} member={} leaves", context.name(), context.self());
+        submissions.refuse(Reason.NOT_A_MEMBER, "this node is leaving the group");
+        if (context.phase() == Phase.JOINING) {
+            context.finish(End.LEFT, "left before it had joined");
+        } else {
+            tick(now);
+        }
+    }
+
+    void tick(long nowNanos) {
+        if (!context.isLeaveRequested() || context.phase() != Phase.MEMBER) {
+            return;
+        }
+        if (nowNanos >= leaveUntilNanos) {
+            context.finish(End.LEFT, "left without an answer from the others within leave.timeout.ms");
+        } else if (submissions.isIdle() || nowNanos >= drainUntilNanos) {
+            if (state.view().size() == 1) {
+                if (state.hasLastCopy()) {
+                    LOG.warn(
+                            "CONSORT-H709 group={} ends with this node, which had the only copy of its state, in memory",
+                            context.name());
+                }
+                context.finish(End.LEFT, "left as the last member");
+            } else {
+                state.protocol().leave(nowNanos);
+            }
+        }
+    }
+}

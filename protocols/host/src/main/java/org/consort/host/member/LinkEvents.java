@@ -1,0 +1,153 @@
+package org.consort.host.member;
+
+import org.consort.MemberId;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.join.Joiner;
+import org.consort.host.join.Sponsor;
+import org.consort.host.merge.PartitionMerge;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.update.TransportBundleUpdate;
+import org.consort.spi.transport.ChannelHandler;
+import org.consort.spi.transport.CrashEvidence;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies what a channel reports about its links to the {@link Peers}, and tells the parts that wait for a link. Group's thread. */
+final class LinkEvents {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkEvents.class);
+
+    private final MemberContext context;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final Epochs epochs;
+    private final Joiner joiner;
+    private final Sponsor sponsor;
+    private final PartitionMerge merge;
+    private final TransportBundleUpdate transportUpdate;
+
+    LinkEvents(
+            MemberContext context,
+            Peers peers,
+            FrameSender sender,
+            Epochs epochs,
+            Joiner joiner,
+            Sponsor sponsor,
+            PartitionMerge merge,
+            TransportBundleUpdate transportUpdate) {
+        this.context = context;
+        this.peers = peers;
+        this.sender = sender;
+        this.epochs = epochs;
+        this.joiner = joiner;
+        this.sponsor = sponsor;
+        this.merge = merge;
+        this.transportUpdate = transportUpdate;
+    }
+
+    /** The link to a node is up. */
+    void linkUp(MemberId peer, NetworkPath on) {
+        Peer known = peers.find(peer);
+        if (!on.outgoing(peer, true)) {
+            return;
+        }
+        if (known == null || known.path != on) {
+            epochs.otherLink(peer, on, true, context.now());
+            return;
+        }
+        known.outUp = true;
+        known.refuses = false;
+        // It is alive after all. If it is no member, no protocol was told of a crash.
+        known.crashed &= known.member;
+        transportUpdate.linked(peer);
+        peers.touch();
+        sponsor.linked(peer, context.now());
+        if (context.phase() == Phase.JOINING) {
+            joiner.tick(context.now());
+        } else if (!known.member) {
+            merge.linked(known, context.now());
+        }
+    }
+
+    /** The link from a node is up. */
+    void inboundUp(MemberId peer, NetworkPath on) {
+        peers.inbound(peer, on, true);
+        if (context.phase() == Phase.JOINING) {
+            joiner.tick(context.now());
+        }
+    }
+
+    /** The link to a node has room again. */
+    void writable(MemberId peer, NetworkPath on) {
+        Peer known = peers.find(peer);
+        if (known != null && known.path == on) {
+            sender.flush(known, context.now());
+        }
+    }
+
+    /** The channel has evidence of a crash. Returns true if that is news, and has to be handled as a {@link PeerLoss}. */
+    boolean isNewCrash(MemberId peer, NetworkPath on, CrashEvidence evidence) {
+        Peer known = context.phase() == Phase.OVER ? null : peers.find(peer);
+        if (known == null || !known.away) {
+            on.refusedBy(peer);
+        }
+        if (known == null || known.path != on) {
+            return false;
+        }
+        if (known.away && evidence == CrashEvidence.PORT_CLOSED) {
+            LOG.info("group={} member={} has closed its port as announced", context.name(), peer);
+            return false;
+        }
+        if (!known.crashed) {
+            LOG.info("group={} member={} crashed={}", context.name(), peer, evidence);
+        }
+        return !known.crashed;
+    }
+
+    /** A link with a node has broken, or the node has crashed. */
+    void lost(MemberId peer, NetworkPath on, PeerLoss loss) {
+        Peer known = peers.find(peer);
+        if (loss == PeerLoss.INBOUND) {
+            peers.inbound(peer, on, false);
+            return;
+        }
+        if (loss == PeerLoss.LINK) {
+            on.outgoing(peer, false);
+        }
+        if (known == null || known.path != on) {
+            epochs.otherLink(peer, on, false, context.now());
+            return;
+        }
+        if (loss == PeerLoss.INCARNATION) {
+            peers.crashed(known);
+        } else if (loss == PeerLoss.PORT) {
+            known.refuses = true;
+        } else {
+            known.outUp = false;
+            known.outbox.clear();
+        }
+        peers.touch();
+    }
+
+    /** A node was met at an address. */
+    void greeted(String address, MemberId peer, NetworkPath on) {
+        if (context.phase() == Phase.JOINING) {
+            joiner.greeted(on, address, peer, context.now());
+        } else {
+            merge.greeted(on, address, peer, context.now());
+        }
+    }
+
+    /** Nobody was met at an address. */
+    void refused(String address, ChannelHandler.Refusal refusal, String why, NetworkPath on) {
+        if (context.phase() == Phase.JOINING) {
+            joiner.refused(on.address(address), refusal, why, context.now());
+        } else if (refusal == ChannelHandler.Refusal.DENIED) {
+            merge.denied(address, why, context.now());
+        }
+    }
+}

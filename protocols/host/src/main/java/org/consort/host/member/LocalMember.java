@@ -1,0 +1,713 @@
+package org.consort.host.member;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Delivery;
+import org.consort.Force;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
+import org.consort.View;
+import org.consort.host.context.GroupContext;
+import org.consort.host.context.HostSettings;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.discovery.GroupSearch;
+import org.consort.host.epochs.EpochListener;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.epochs.ProtocolDriver;
+import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.join.AdmissionPolicy;
+import org.consort.host.join.Joiner;
+import org.consort.host.join.Sponsor;
+import org.consort.host.join.StateReceiver;
+import org.consort.host.log.LogApplier;
+import org.consort.host.membership.CrashReports;
+import org.consort.host.membership.Heartbeats;
+import org.consort.host.membership.Membership;
+import org.consort.host.merge.DivergenceRecorder;
+import org.consort.host.merge.PartitionMerge;
+import org.consort.host.metrics.PauseMeter;
+import org.consort.host.models.GroupModels;
+import org.consort.host.models.MemberModels;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.network.TransportAddress;
+import org.consort.host.ordering.Backpressure;
+import org.consort.host.ordering.LinearizableReads;
+import org.consort.host.ordering.OrderingWatchdog;
+import org.consort.host.ordering.VoteAnswers;
+import org.consort.host.peers.FailureDetector;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.NetworkPaths;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.peers.Suspicions;
+import org.consort.host.recovery.GroupRecovery;
+import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.recovery.TransportRedirect;
+import org.consort.host.stack.ForcedStackChange;
+import org.consort.host.stack.StackChange;
+import org.consort.host.state.GroupState;
+import org.consort.host.state.MissingMembers;
+import org.consort.host.state.RetainedState;
+import org.consort.host.storage.DivergenceLog;
+import org.consort.host.storage.EpochLog;
+import org.consort.host.storage.LogStorage;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.update.BundleUpdates;
+import org.consort.host.update.ModelBundleUpdates;
+import org.consort.host.update.ProtocolBundleUpdate;
+import org.consort.host.update.TransportBundleUpdate;
+import org.consort.host.wire.ForceFrame;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.Heartbeat;
+import org.consort.host.wire.JoinRequest;
+import org.consort.host.wire.JoinResponse;
+import org.consort.host.wire.MemberReport;
+import org.consort.spi.ByteReader;
+import org.consort.spi.Frame;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.Tally;
+import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.ChannelHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's member of a group: one incarnation, from the opening of its channel to its end. It looks for the group, is a member once, and
+ * ends.
+ *
+ * <p>This is the only class that knows all parts. It creates them from the bottom up, and says in which order they receive events, frames
+ * and time. A part calls only parts that were created before it. The few calls in the other direction are in {@link Upcalls}.
+ *
+ * <p>Everything runs on the group's thread, unless a method says otherwise.
+ */
+public final class LocalMember {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
+
+    /** The group that outlives its members. */
+    public interface Owner {
+        /** The group as users hold it. */
+        Group group();
+
+        /** Its models. */
+        GroupModels models();
+
+        /** The state that an earlier incarnation may have retained. */
+        RetainedState retained();
+
+        /** The configured seeds. */
+        List<String> seeds();
+
+        /** A member was created, and is about to start. */
+        void began(LocalMember member);
+
+        /**
+         * The member has ended, or could not be created.
+         *
+         * @param learned addresses at which the next incarnation may find the group
+         */
+        void ended(End end, String why, List<String> learned, long nowNanos);
+    }
+
+    private final Owner owner;
+    private final MemberContext context;
+    private final SubmissionQueue submissions;
+    private final FailureDetector detector;
+    private final Peers peers;
+    private final NetworkPaths paths;
+    private final FrameSender sender;
+    private final Suspicions suspicions;
+    private final LogStorage storage;
+    private final DivergenceLog divergence;
+    private final Epochs epochs;
+    private final ProtocolDriver driver;
+    private final GroupState state;
+    private final PauseMeter pauses;
+    private final LinearizableReads reads;
+    private final VoteAnswers votes;
+    private final Backpressure backpressure;
+    private final OrderingWatchdog orderingWatchdog;
+    private final MemberModels models;
+    private final GroupSearch search;
+    private final Membership membership;
+    private final Heartbeats heartbeats;
+    private final CrashReports crashReports;
+    private final GroupRecovery recovery;
+    private final RemainingCopies remainingCopies;
+    private final Joiner joiner;
+    private final AdmissionPolicy admission;
+    private final Sponsor sponsor;
+    private final PartitionMerge merge;
+    private final DivergenceRecorder divergenceRecorder;
+    private final StackChange stackChange;
+    private final ForcedStackChange forcedChange;
+    private final ModelBundleUpdates modelUpdates;
+    private final TransportBundleUpdate transportUpdate;
+    private final ProtocolBundleUpdate protocolUpdate;
+    private final EpochCleanup cleanup;
+    private final GracefulLeave leave;
+    private final Ejection ejection;
+    private final MemberStatistics statistics;
+    private final StatusReporter reporter;
+    final LinkEvents links;
+    final FrameDispatcher frames;
+    final DutyCycle dutyCycle;
+
+    /** @param learned addresses at which earlier incarnations have met the group */
+    LocalMember(GroupContext host, Owner owner, NetworkPath path, Collection<String> learned) {
+        this.owner = owner;
+        HostSettings.Timing timing = host.settings().timing();
+        HostSettings.Bounds bounds = host.settings().bounds();
+        long tickNanos = Math.max(1, Math.min(timing.heartbeatNanos(), timing.joinRetryNanos()) / 2);
+        Upcalls upcalls = new Upcalls();
+
+        // The member itself, and its links.
+        context = new MemberContext(host, host.status().self(), path, upcalls);
+        submissions = new SubmissionQueue(
+                bounds.submissionBytes(),
+                bounds.messageBytes(),
+                "this node is not in the group yet",
+                context.executor()::wake,
+                host.executors().callbacks().waitCheck());
+        detector = new FailureDetector(timing.suspicionNanos(), tickNanos, context.now(), this::suspicionChanged);
+        peers = new Peers(path, context.self(), timing.suspicionNanos(), detector);
+        paths = new NetworkPaths(context, peers, upcalls, path);
+        sender = new FrameSender(peers, timing.suspicionNanos());
+        suspicions = new Suspicions(context, peers, sender, detector);
+
+        // The log, and the protocols that order it.
+        LogApplier applier = new LogApplier(context.self(), submissions, host, upcalls);
+        storage = new LogStorage(context, this::snapshotStored);
+        divergence = new DivergenceLog(
+                context.name(),
+                host.environment().dataDirectory(),
+                host.executors().records());
+        epochs = new Epochs(context.self(), upcalls);
+        driver = new ProtocolDriver(context, epochs, peers, suspicions, submissions);
+        state = new GroupState(context, applier, epochs, paths, storage, new MissingMembers(peers), owner.retained());
+        pauses = new PauseMeter(context.name(), host.counters().pauses()::add);
+        reads = new LinearizableReads(context, state, epochs, submissions);
+        votes = new VoteAnswers(context, state, epochs, submissions);
+        backpressure = new Backpressure(context, peers, sender, submissions, divergence);
+        orderingWatchdog =
+                new OrderingWatchdog(context, state, peers, submissions, backpressure, pauses, this::orderingStopped);
+        models = new MemberModels(context, owner.group(), owner.models(), applier, submissions, reads, votes);
+
+        // The membership, and the ways into it.
+        search = new GroupSearch(context, peers, paths, owner.seeds(), learned);
+        membership = new Membership(context, state, epochs, driver, peers, submissions);
+        heartbeats = new Heartbeats(context, state, peers, sender, suspicions, storage);
+        crashReports = new CrashReports(context, state, peers, sender, epochs, search, storage);
+        TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
+        recovery = new GroupRecovery(context, state, membership, models, storage, peers, sender, search, redirect);
+        remainingCopies = new RemainingCopies(context, state, peers, upcalls);
+        joiner =
+                new Joiner(context, state, membership, models, peers, sender, search, recovery, crashReports, redirect);
+        admission = new AdmissionPolicy(context, state, models, peers, epochs);
+        sponsor =
+                new Sponsor(context, state, peers, sender, admission, joiner, recovery, crashReports, remainingCopies);
+        merge = new PartitionMerge(context, state, peers, sender, paths, heartbeats, suspicions, search);
+        divergenceRecorder = new DivergenceRecorder(context, state, peers, divergence);
+
+        // Changes of the stack and of its bundles.
+        stackChange = new StackChange(
+                context, state, membership, epochs, paths, submissions, orderingWatchdog, pauses, detector);
+        forcedChange = new ForcedStackChange(
+                context,
+                state,
+                membership,
+                peers,
+                sender,
+                stackChange,
+                recovery,
+                joiner,
+                orderingWatchdog,
+                remainingCopies);
+        modelUpdates = new ModelBundleUpdates(context, state, models, submissions);
+        transportUpdate = new TransportBundleUpdate(context, state, membership, peers, sender, suspicions);
+        protocolUpdate = new ProtocolBundleUpdate(context, state, membership, epochs, stackChange, transportUpdate);
+        cleanup = new EpochCleanup(context, epochs, peers, paths, storage, recovery, protocolUpdate);
+
+        // Leaving, reporting, and what drives all of the above.
+        leave = new GracefulLeave(context, state, submissions);
+        ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
+        statistics = new MemberStatistics(context, state, peers, sender, suspicions, detector, epochs);
+        reporter = new StatusReporter(
+                context, state, storage, orderingWatchdog, merge, sponsor, crashReports, remainingCopies);
+        links = new LinkEvents(context, peers, sender, epochs, joiner, sponsor, merge, transportUpdate);
+        frames = new FrameDispatcher(context, peers, driver, recovery, joiner);
+        dutyCycle = new DutyCycle(context, new Cycle(), tickNanos);
+
+        submissions.timed(context::now, host.counters().latencies()::add);
+        subscribe();
+        routeJoinFrames();
+        routeMemberFrames();
+        models.start();
+    }
+
+    /** The order matters. Users learn of a change from the reporter, when everything that they may use next is ready for it. */
+    private void subscribe() {
+        membership.subscribe(
+                sponsor, statistics, admission, merge, crashReports, cleanup, driver, reads, divergenceRecorder, votes);
+        membership.subscribe(reporter, stackChange, heartbeats, protocolUpdate);
+    }
+
+    private void routeJoinFrames() {
+        long leaseNanos = 3 * context.settings().timing().suspicionNanos();
+        frames.fromAnyNode(
+                FrameKind.APPROACH,
+                f -> peers.lease(f.from(), f.path(), f.body().getText(), f.nowNanos() + leaseNanos));
+        frames.fromAnyNode(
+                FrameKind.JOIN_REQUEST,
+                f -> sponsor.asked(f.from(), f.path(), JoinRequest.read(f.body()), f.nowNanos()));
+        frames.fromAnyNode(
+                FrameKind.JOIN_RESPONSE, f -> joiner.answered(f.from(), JoinResponse.read(f.body()), f.nowNanos()));
+        frames.fromAnyNode(FrameKind.BEGIN, f -> joiner.receiverFrom(f.from()).ifPresent(r -> r.begin(f.body())));
+        frames.fromAnyNode(
+                FrameKind.CHUNK, f -> joiner.receiverFrom(f.from()).ifPresent(r -> r.chunk(f.body(), f.slab())));
+        frames.fromAnyNode(FrameKind.ENDED, f -> joiner.receiverFrom(f.from()).ifPresent(r -> r.ended(f.body())));
+        frames.fromPeer(FrameKind.CREDIT, (from, in, now) -> sponsor.credit(from.id, in, now));
+        frames.fromPeer(FrameKind.READY, (from, in, now) -> sponsor.ready(from.id, in, now));
+        frames.fromAnyNode(
+                FrameKind.RECOVERY_ANNOUNCEMENT, f -> recovery.heard(f.from(), f.path(), f.body(), f.nowNanos()));
+        frames.fromAnyNode(FrameKind.CRASH_REPORT, f -> crashReports.heard(f.from(), f.body(), f.nowNanos()));
+    }
+
+    private void routeMemberFrames() {
+        frames.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));
+        frames.fromPeer(FrameKind.SUSPECT, suspicions::notice);
+        frames.fromPeer(FrameKind.PAUSE, (from, in, now) -> suspicions.pauseAnnounced(from, in.getLong(), now));
+        frames.fromPeer(FrameKind.AWAY, transportUpdate::announced);
+        frames.fromPeer(FrameKind.AWAY_HEARD, (from, in, now) -> transportUpdate.acknowledged(from.id, in.getLong()));
+        frames.fromPeer(FrameKind.SLOW, (from, in, now) -> backpressure.notice(from, in.getByte() != 0, now));
+        frames.fromPeer(FrameKind.MEMBER_REPORT, (from, in, now) -> statistics.heard(from, MemberReport.read(in), now));
+        frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.heardFailure(from, in.getText()));
+        frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.heard(from, ForceFrame.read(in)));
+        frames.fromPeer(FrameKind.YIELD_ASK, (from, in, now) -> merge.asked(from, Heartbeat.read(in), now));
+        frames.fromPeer(FrameKind.YIELD_GRANT, merge::granted);
+    }
+
+    private void heartbeat(Peer from, Heartbeat heartbeat, long nowNanos) {
+        cleanup.heard(from, heartbeat);
+        if (context.phase() == Phase.MEMBER) {
+            sponsor.heard(from.id, heartbeat, nowNanos);
+            merge.heard(from, heartbeat, nowNanos);
+        } else {
+            joiner.heard(from, heartbeat, nowNanos);
+        }
+    }
+
+    // ---- what channels report
+
+    /** The first channel is open: reads what is on disk, and begins to look for the group. */
+    void start() {
+        context.status().started(context.executor());
+        owner.began(this);
+        crashReports.begin();
+        recovery.begin();
+        dutyCycle.deadline(context.now());
+        dutyCycle.end();
+    }
+
+    /** A further channel is open. */
+    void opened(NetworkPath path) {
+        paths.opened(path);
+    }
+
+    /** The crash reporter of a dead member's process has sent this. */
+    void crashReported(MemberId peer, byte[] content) {
+        crashReports.reported(peer, content, context.now());
+    }
+
+    // ---- what the group asks for
+
+    /** Any thread. */
+    public MemberContext context() {
+        return context;
+    }
+
+    public GroupState state() {
+        return state;
+    }
+
+    /** Submits a message of the application. Any thread. */
+    public CompletableFuture<Receipt> submit(int target, ByteBuffer payload, Delivery level) {
+        return submissions.submitMessage(target, payload, level);
+    }
+
+    /** Any thread. */
+    public CompletableFuture<Outcome<Receipt>> readPoint() {
+        return reads.point();
+    }
+
+    public void changeStack(ProtocolStack wanted, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        stackChange.propose(wanted, outcome);
+    }
+
+    public void forceStack(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        forcedChange.begin(wanted, how, outcome);
+    }
+
+    public void changeSeeds(List<String> seeds) {
+        search.discovery().follow(seeds);
+    }
+
+    public void leave() {
+        leave.begin();
+    }
+
+    /** The parts that update bundles. Any thread. */
+    public BundleUpdates.Running updates() {
+        return new BundleUpdates.Running(context, state, membership, modelUpdates, protocolUpdate, transportUpdate);
+    }
+
+    /** For tests. */
+    public RemainingCopies remainingCopies() {
+        return remainingCopies;
+    }
+
+    /** Adds this member's statistics, by name. Any thread. */
+    public void describe(Map<String, String> into) {
+        into.put("inbox.bytes", String.valueOf(submissions.usedBytes()));
+        into.put("inbox.entries", String.valueOf(submissions.waitingEntries()));
+        into.put("inbox.busy", String.valueOf(submissions.busyCount()));
+        into.put("inbox.waits.ms", String.valueOf(submissions.waitsNanos() / 1_000_000));
+        into.put("thread.silent.ms", String.valueOf((context.now() - dutyCycle.tickedNanos()) / 1_000_000));
+        into.put("epochs.retired", String.valueOf(epochs.retired()));
+        into.put("wire.protocols", String.join(" ", context.group().protocolVersions()));
+        into.put("wire.models", String.join(" ", models.versions()));
+        into.put("transfers.serving", String.valueOf(sponsor.transfers()));
+        storage.describe(into);
+        statistics.describe(into);
+    }
+
+    // ---- the end
+
+    /** Ends this member: answers open requests, closes everything, and leaves it to the group to start the next incarnation. */
+    private void finish(End asked, String because) {
+        if (context.phase() == Phase.OVER) {
+            return;
+        }
+        End end = asked == End.EXCLUDED ? excluded() : asked;
+        String why = end == End.EJECTED ? context.ejection() : because;
+        long now = context.now();
+        boolean restoring = joiner.isRestoring() || recovery.isRestoring();
+        List<String> addresses = new ArrayList<>(peers.addresses());
+        addresses.addAll(end == End.MOVED ? search.addresses() : List.of());
+        // On another thread, it can't be sure: the group's thread may enter a view at this moment.
+        if (context.phase() == Phase.JOINING
+                && !recovery.hasLog()
+                && context.executor().isCurrent()) {
+            crashReports.announceGivingUp();
+        }
+        boolean hasLeft = context.phase() == Phase.MEMBER && leaves(end, why);
+        context.enter(Phase.OVER);
+        LOG.info("group={} member={} ends={} why=\"{}\"", context.name(), context.self(), end, why);
+        context.executors().callbacks().execute(submissions.close(why));
+        closeParts(why);
+        divergenceRecorder.close(end);
+        crashReports.close(hasLeft);
+        paths.close();
+        Runnable last = () -> stopModels(end, why, addresses, now);
+        if (restoring) {
+            // The machines of the next incarnation are created when nothing works on these any more.
+            context.executors().transfer().execute(last);
+        } else {
+            last.run();
+        }
+    }
+
+    /** The last step: the group may start the next incarnation from then on. */
+    private void stopModels(End end, String why, List<String> addresses, long now) {
+        try {
+            state.machines().stop();
+            modelUpdates.close();
+        } catch (Exception | Error e) {
+            LOG.error("CONSORT-H105 group={} member={} a model can't stop", context.name(), context.self(), e);
+        } finally {
+            owner.ended(end, why, addresses, now);
+            context.over().complete(null);
+        }
+    }
+
+    /**
+     * Tells the others that this member ends, unless they know, and remembers who they are. Returns true if this member has left the group, and nobody
+     * waits for it.
+     */
+    private boolean leaves(End end, String why) {
+        if (end == End.FAILED) {
+            statistics.tellFailure(why);
+        }
+        boolean agreed = state.excluded().isPresent() || state.isAlone();
+        crashReports.announceEnd(agreed);
+        if (end == End.LEFT && agreed) {
+            return true;
+        }
+        if (context.notes().others().isEmpty()) {
+            context.notes().wasWith(state.otherNames());
+        }
+        return false;
+    }
+
+    private void closeParts(String why) {
+        joiner.close();
+        sponsor.close();
+        stackChange.giveUp(why);
+        reads.close(why);
+        forcedChange.close();
+        driver.close();
+        epochs.close();
+        recovery.close();
+        storage.close();
+        protocolUpdate.close();
+        transportUpdate.close();
+    }
+
+    private End excluded() {
+        if (context.isLeaveRequested()) {
+            return End.LEFT;
+        }
+        return context.isEjected() ? End.EJECTED : End.EXCLUDED;
+    }
+
+    // ---- the duty cycle
+
+    /** The order in which the parts do their work. */
+    private final class Cycle implements DutyCycle.Work {
+
+        @Override
+        public void endBurst(long now) {
+            do {
+                recovery.advance(now);
+                stackChange.advance(now);
+                stackChange.tick();
+                driver.reportPeers(now);
+                if (context.phase() == Phase.MEMBER
+                        && submissions.hasWaiting()
+                        && !backpressure.holdsBack(now)
+                        && state.excluded().isEmpty()) {
+                    driver.submitWaiting(state.view());
+                }
+                reads.ask(now);
+                epochs.burstEnd(now);
+                recovery.burstEnd(now);
+            } while (epochs.isEnding() || recovery.isEnding());
+            storage.burstEnd(state, now);
+            reads.tell();
+            sponsor.burstEnd();
+            if (context.phase() == Phase.MEMBER) {
+                backpressure.look(now);
+            }
+        }
+
+        @Override
+        public void afterBurst(long now) {
+            merge.checkExclusion(now);
+            reporter.checkStall();
+        }
+
+        @Override
+        public void deadline(long now) {
+            epochs.deadline(now);
+            recovery.deadline(now);
+            models.deadline(now);
+        }
+
+        @Override
+        public long nextDeadlineNanos() {
+            long next = Math.min(models.timers().next(), epochs.nextDeadlineNanos());
+            return Math.min(next, Math.min(recovery.nextDeadlineNanos(), stackChange.nextDeadlineNanos()));
+        }
+
+        /** Any step may change the phase. */
+        @Override
+        public void tick(long now) {
+
+            detector.tick(now);
+            sender.tick(now);
+            storage.tick(now);
+            recovery.tick(now, joiner.receiver().map(StateReceiver::readySinceNanos));
+            reads.tick(now);
+            crashReports.tick(now);
+            forcedChange.tick(now);
+            if (context.phase() == Phase.JOINING) {
+                joiner.tick(now);
+            }
+            if (context.phase() == Phase.MEMBER) {
+                crashReports.renew(now);
+                suspicions.tick(now);
+                sponsor.tick(now);
+                merge.tick(now);
+                votes.tick();
+                cleanup.tick();
+                protocolUpdate.tick(now);
+                transportUpdate.tick();
+                remainingCopies.tick(now);
+                pauses.tick(now);
+                orderingWatchdog.tick(now);
+                leave.tick(now);
+            }
+            if (context.phase() == Phase.MEMBER) {
+                ejection.tick(now);
+            }
+            if (context.phase() == Phase.MEMBER) {
+                backpressure.tick(now);
+            }
+            if (context.phase() != Phase.OVER) {
+                heartbeats.tick(now);
+                peers.expire(now);
+                paths.tick(now);
+                statistics.tick(now);
+            }
+        }
+    }
+
+    // ---- calls from lower parts to higher ones
+
+    private void suspicionChanged(MemberId member, boolean suspected, String why) {
+        suspicions.changed(member, suspected, why);
+    }
+
+    private void snapshotStored() {
+        heartbeats.hasten();
+    }
+
+    private void orderingStopped(String why) {
+        stackChange.giveUp(why);
+    }
+
+    private boolean hasSponsor() {
+        return joiner.receiver().isPresent();
+    }
+
+    /** Implements the interfaces that lower parts declare. */
+    private final class Upcalls
+            implements MemberContext.Lifecycle,
+                    EpochListener,
+                    LogApplier.HostEntries,
+                    NetworkPaths.Owner,
+                    RemainingCopies.Listener {
+
+        @Override
+        public void finish(End end, String why) {
+            LocalMember.this.finish(end, why);
+        }
+
+        @Override
+        public void eject(MemberId member, String why) {
+            ejection.eject(member, why, context.now());
+        }
+
+        @Override
+        public void statusChanged() {
+            reporter.report();
+        }
+
+        @Override
+        public Channel.Offer send(MemberId to, NetworkPath path, Frame frame) {
+            return sender.protocol(to, path, frame, context.now());
+        }
+
+        @Override
+        public void deliver(Block block, long firstIndex, long epoch) {
+            if (pauses.isWatching()) {
+                pauses.delivered(context.now());
+            }
+            state.applier().deliver(block, firstIndex, epoch);
+            context.counters().delivered(block.entries(), block.length());
+            if (block.level() == Delivery.ATOMIC) {
+                sponsor.delivered(block);
+                divergence.block(block, firstIndex);
+            }
+            stackChange.endEpochIfDecided();
+        }
+
+        @Override
+        public void installed(View view) {
+            membership.install(view);
+        }
+
+        @Override
+        public void excluded(String why) {
+            state.excluded(why);
+        }
+
+        @Override
+        public void stalled(String why) {
+            state.stalled(why);
+        }
+
+        @Override
+        public void collected(Tally tally) {
+            votes.collected(tally);
+        }
+
+        @Override
+        public void readable(long token) {
+            reads.readable(token);
+        }
+
+        @Override
+        public boolean leavesOut(Collection<MemberId> members) {
+            return crashReports.leavesOut(members);
+        }
+
+        @Override
+        public void complain(MemberId peer, String why) {
+            suspicions.complain(peer, why, context.now());
+        }
+
+        @Override
+        public Optional<EpochLog> keeps(ResolvedStack on, Protocol machine, boolean continues) {
+            return storage.open(on.factory(), on.settings(), machine, continues || recovery.isServing());
+        }
+
+        @Override
+        public void tally(Slab slab, int offset, int length, long index) {
+            votes.tallied(new ByteReader(slab, offset, length), index);
+        }
+
+        @Override
+        public void stack(ByteReader payload, Member origin, long index) {
+            stackChange.entry(payload, origin, index);
+        }
+
+        @Override
+        public ChannelHandler handler(TransportAddress own) {
+            return new MemberChannelHandler(LocalMember.this, owner, own);
+        }
+
+        @Override
+        public void endCycle() {
+            context.guarded("the end of a burst", dutyCycle::end);
+        }
+
+        @Override
+        public void threadChanged() {
+            dutyCycle.rearm();
+        }
+
+        @Override
+        public void lastRoundBegins() {
+            sponsor.close();
+        }
+
+        @Override
+        public void onlyCopiesRemain() {
+            forcedChange.continueWithRemainingCopies();
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package org.consort.host.member;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import org.consort.MemberId;
+import org.consort.host.context.GroupContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.network.CrossThreadChannel;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.network.TransportAddress;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.ChannelHandler;
+import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.CrashEvidence;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the events of a channel on to a {@link LocalMember}. No exception reaches the transport's thread: a bad frame is counted and
+ * dropped, and any other exception ends the member and is logged as an error.
+ */
+public final class MemberChannelHandler implements ChannelHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberChannelHandler.class);
+
+    private final GroupContext host;
+
+    private final LocalMember.Owner owner;
+    private final MemberId self;
+    private final Collection<String> learned;
+    private final TransportAddress own;
+    private @Nullable LocalMember local;
+    private @Nullable NetworkPath path;
+
+    /** Starts a member when the channel is open. */
+    public MemberChannelHandler(
+            GroupContext host, LocalMember.Owner owner, TransportAddress own, Collection<String> learned) {
+        this.host = host;
+        this.owner = owner;
+        this.self = host.status().self();
+        this.own = own;
+        this.learned = learned;
+    }
+
+    /** Adds a network path to a member when the channel is open. */
+    MemberChannelHandler(LocalMember local, LocalMember.Owner owner, TransportAddress own) {
+        this(local.context().group(), owner, own, List.of());
+        this.local = local;
+    }
+
+    private NetworkPath over(Channel channel) {
+        NetworkPath made = new NetworkPath(own.transport(), own.address(), (CrossThreadChannel) channel);
+        path = made;
+        return made;
+    }
+
+    @Override
+    public void opened(Channel channel) {
+        LocalMember of = local;
+        if (of == null) {
+            begin(channel);
+        } else if (of.context().phase() == Phase.OVER) {
+            channel.close();
+        } else {
+            of.opened(over(channel));
+        }
+    }
+
+    private void begin(Channel channel) {
+        try {
+            LocalMember begun = new LocalMember(host, owner, over(channel), learned);
+            local = begun;
+            begun.start();
+        } catch (Exception | Error e) {
+            LOG.error(
+                    "CONSORT-H106 group={} member={} can't begin", host.asked().name(), self, e);
+            channel.close();
+            owner.ended(End.FAILED, "can't begin: " + e, List.of(), 0);
+        }
+    }
+
+    @Override
+    public void frame(MemberId from, Slab slab, int offset, int length) {
+        LocalMember to = local;
+        NetworkPath on = path;
+        if (to == null || on == null || to.context().phase() == Phase.OVER) {
+            return;
+        }
+        try {
+            to.frames.dispatch(from, on, slab, offset, length);
+        } catch (MalformedException e) {
+            host.counters().add(Count.FRAMES_BAD);
+            LOG.debug("group={} from={} bad frame: {}", to.context().name(), from, e.getMessage());
+        } catch (Exception | Error e) {
+            failed(to, "a frame from " + from, e);
+        }
+    }
+
+    @Override
+    public void linkUp(MemberId peer) {
+        with("a link to " + peer, to -> to.links.linkUp(peer, path()));
+    }
+
+    @Override
+    public void linkDown(MemberId peer, String why) {
+        with("a broken link to ", peer, PeerLoss.LINK);
+    }
+
+    @Override
+    public void inboundUp(MemberId peer) {
+        with("a link from " + peer, to -> to.links.inboundUp(peer, path()));
+    }
+
+    @Override
+    public void inboundDown(MemberId peer, String why) {
+        with("a broken link from ", peer, PeerLoss.INBOUND);
+    }
+
+    @Override
+    public void crashed(MemberId peer, CrashEvidence evidence) {
+        LocalMember to = local;
+        NetworkPath on = path;
+        if (to != null && on != null && to.links.isNewCrash(peer, on, evidence)) {
+            with("the crash of ", peer, evidence == CrashEvidence.PORT_CLOSED ? PeerLoss.PORT : PeerLoss.INCARNATION);
+        }
+    }
+
+    @Override
+    public void reported(MemberId peer, byte[] content) {
+        with("the crash report of " + peer, to -> to.crashReported(peer, content));
+    }
+
+    private NetworkPath path() {
+        return Objects.requireNonNull(path, "the channel reported an event before it was open");
+    }
+
+    private void with(String what, MemberId peer, PeerLoss loss) {
+        LocalMember to = local;
+        if (to == null || to.context().phase() == Phase.OVER) {
+            return;
+        }
+        try {
+            to.links.lost(peer, path(), loss);
+            to.dutyCycle.end();
+        } catch (Exception | Error e) {
+            failed(to, what + peer, e);
+        }
+    }
+
+    @Override
+    public void greeted(String address, MemberId peer) {
+        with("a greeting of " + address, to -> to.links.greeted(address, peer, path()));
+    }
+
+    @Override
+    public void refused(String address, Refusal refusal, String why) {
+        with("a refusal of " + address, to -> to.links.refused(address, refusal, why, path()));
+    }
+
+    @Override
+    public void writable(MemberId peer) {
+        with("a writable link to " + peer, to -> to.links.writable(peer, path()));
+    }
+
+    @Override
+    public void burstEnd() {
+        with("the end of a burst", to -> {});
+    }
+
+    @Override
+    public void deadline(long nowNanos) {
+        with("a deadline", to -> to.dutyCycle.deadline(nowNanos));
+    }
+
+    /** An event for a member. */
+    private interface Event {
+        void to(LocalMember local);
+    }
+
+    private void with(String what, Event event) {
+        LocalMember to = local;
+        if (to == null || to.context().phase() == Phase.OVER) {
+            return;
+        }
+        try {
+            event.to(to);
+            to.dutyCycle.end();
+        } catch (MalformedException e) {
+            host.counters().add(Count.FRAMES_BAD);
+        } catch (Exception | Error e) {
+            failed(to, what, e);
+        }
+    }
+
+    private static void failed(LocalMember to, String what, Throwable e) {
+        LOG.error(
+                "CONSORT-H104 group={} member={} fails at {}",
+                to.context().name(),
+                to.context().self(),
+                what,
+                e);
+        try {
+            to.context().finish(End.FAILED, what + " could not be handled: " + e);
+        } catch (Exception | Error second) {
+            LOG.error(
+                    "CONSORT-H107 group={} member={} could not even end in good order",
+                    to.context().name(),
+                    to.context().self(),
+                    second);
+        }
+    }
+}

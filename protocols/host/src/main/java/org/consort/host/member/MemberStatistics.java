@@ -1,0 +1,223 @@
+package org.consort.host.member;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.metrics.LatencyHistogram;
+import org.consort.host.peers.FailureDetector;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.peers.Suspicions;
+import org.consort.host.state.GroupState;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.MemberReport;
+import org.consort.spi.ByteWriter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What this member knows of the others: how each is by its own report, the state of the links with it, and why members have left. So any
+ * one member can show the whole group. Group's thread, except for {@link #describe}.
+ */
+final class MemberStatistics implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberStatistics.class);
+    private static final int REASON_LIMIT_CHARS = 300;
+    private static final long STATISTICS_NANOS = 1_000_000_000L;
+    private static final int REMEMBERED = 32;
+    private static final String WINDOW = ".window.used.bytes";
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final Suspicions suspicions;
+    private final FailureDetector detector;
+    private final Epochs epochs;
+    private final Map<MemberId, Heard> heard = new HashMap<>();
+    private final Map<MemberId, String> gone = new LinkedHashMap<>();
+    private volatile Map<String, String> shown = Map.of();
+    private long windowBytes;
+    private long nextStatisticsNanos;
+
+    /**
+     * A report that was received.
+     *
+     * @param report as it was sent
+     * @param atNanos when it arrived
+     * @param behind how many more entries this member had delivered; negative if it had delivered fewer
+     * @param roundTripNanos how long a frame and its answer take; 0 if not known yet
+     */
+    private record Heard(MemberReport report, long atNanos, long behind, long roundTripNanos) {}
+
+    MemberStatistics(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            FrameSender sender,
+            Suspicions suspicions,
+            FailureDetector detector,
+            Epochs epochs) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.sender = sender;
+        this.suspicions = suspicions;
+        this.detector = detector;
+        this.epochs = epochs;
+    }
+
+    /** Called at every tick. Publishes the statistics once a second. */
+    void tick(long now) {
+        if (now >= nextStatisticsNanos) {
+            nextStatisticsNanos = now + STATISTICS_NANOS;
+            context.counters().set(Count.PAUSES_OWN, detector.ownPauses());
+            epochs.protocol().ifPresent(p -> {
+                Map<String, String> ofProtocol = p.statistics();
+                context.status().statistics(ofProtocol);
+                tell(ofProtocol, now);
+            });
+        }
+    }
+
+    /** Sends this member's report to the others. */
+    private void tell(Map<String, String> ofProtocol, long nowNanos) {
+        if (context.phase() != Phase.MEMBER) {
+            return;
+        }
+        windowBytes = ofProtocol.entrySet().stream()
+                .filter(each -> each.getKey().endsWith(WINDOW))
+                .mapToLong(each -> Long.parseLong(each.getValue()))
+                .sum();
+        for (Peer peer : peers.members()) {
+            if (peer.outUp) {
+                Heard last = heard.get(peer.id);
+                long echo = last == null ? 0 : last.report().clock() + nowNanos - last.atNanos();
+                sender.send(
+                        peer.id, FrameKind.MEMBER_REPORT, own(nowNanos, echo).write(new ByteWriter()), nowNanos);
+            }
+        }
+        show();
+    }
+
+    private MemberReport own(long nowNanos, long echo) {
+        LatencyHistogram pauses = context.counters().pauses();
+        return new MemberReport(
+                nowNanos,
+                echo,
+                state.lastIndex(),
+                windowBytes,
+                context.executors().callbacks().queuedBytes(),
+                pauses.count(),
+                pauses.lastMicros());
+    }
+
+    /** Another member has sent its report. */
+    void heard(Peer from, MemberReport report, long nowNanos) {
+        long roundTrip = report.echo() == 0 ? 0 : Math.max(0, nowNanos - report.echo());
+        heard.put(from.id, new Heard(report, nowNanos, state.lastIndex() - report.index(), roundTrip));
+    }
+
+    /** This member has failed. Without the reason, the others would only see a crash. */
+    void tellFailure(String why) {
+        ByteWriter body = new ByteWriter().putText(oneLine(why));
+        for (Peer peer : peers.members()) {
+            if (peer.outUp) {
+                sender.send(peer.id, FrameKind.FAILURE, body, context.now());
+            }
+        }
+    }
+
+    /** Another member has sent the reason of its failure. */
+    void heardFailure(Peer from, String why) {
+        if (from.member || from.left) {
+            LOG.warn("CONSORT-H111 group={} member={} has failed: {}", context.name(), from.id, oneLine(why));
+        }
+    }
+
+    private static String oneLine(String text) {
+        return text.substring(0, Math.min(text.length(), REASON_LIMIT_CHARS)).replaceAll("\\p{Cc}", " ");
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        show();
+    }
+
+    /** Publishes what is known now. Also called when a view is installed, so that a listener can find out why a member has left. */
+    private void show() {
+        heard.keySet().removeIf(id -> !state.view().contains(id));
+        for (Peer peer : peers.all()) {
+            if (peer.left && !peer.member) {
+                gone.remove(peer.id);
+                gone.put(peer.id, whyGone(peer));
+            }
+        }
+        while (gone.size() > REMEMBERED) {
+            gone.remove(gone.keySet().iterator().next());
+        }
+        Map<String, String> all = new TreeMap<>();
+        gone.forEach((id, why) -> all.put(name(id, "left"), why));
+        // A member that is ahead of this one shows that this one is behind.
+        long ahead =
+                heard.values().stream().mapToLong(each -> -each.behind()).max().orElse(0);
+        ahead = Math.max(0, ahead);
+        put(all, context.self(), own(context.now(), 0), ahead);
+        for (Peer peer : peers.members()) {
+            put(all, peer, heard.get(peer.id), ahead);
+        }
+        all.put("last.copy", String.valueOf(state.hasLastCopy()));
+        shown = all;
+    }
+
+    /** A member that leaves gracefully says goodbye on its links, so that its closed port is no evidence of a crash. */
+    private static String whyGone(Peer peer) {
+        if (peer.ejectedFromNanos != Long.MAX_VALUE) {
+            return "ejected";
+        }
+        if (peer.isGone()) {
+            return "died";
+        }
+        return peer.departed ? "silent" : "left";
+    }
+
+    private void put(Map<String, String> all, Peer peer, @Nullable Heard last, long ahead) {
+        all.put(name(peer.id, "link.to"), peer.outUp ? "up" : "down");
+        all.put(name(peer.id, "link.from"), peer.inUp ? "up" : "down");
+        all.put(name(peer.id, "suspected"), String.valueOf(suspicions.suspects(peer, context.now())));
+        if (last != null) {
+            put(all, peer.id, last.report(), last.behind() + ahead);
+            if (last.roundTripNanos() > 0) {
+                all.put(name(peer.id, "round.trip.us"), String.valueOf(last.roundTripNanos() / 1000));
+            }
+        }
+    }
+
+    private static void put(Map<String, String> all, MemberId id, MemberReport report, long behind) {
+        all.put(name(id, "behind"), String.valueOf(Math.max(0, behind)));
+        all.put(name(id, "window.bytes"), String.valueOf(report.windowBytes()));
+        all.put(name(id, "callbacks.bytes"), String.valueOf(report.callbackBytes()));
+        all.put(name(id, "pause.count"), String.valueOf(report.pauses()));
+        all.put(name(id, "pause.last.us"), String.valueOf(report.pauseMicros()));
+    }
+
+    private static String name(MemberId id, String what) {
+        return "member." + id.name() + "." + what;
+    }
+
+    /** Any thread. */
+    void describe(Map<String, String> into) {
+        into.putAll(shown);
+    }
+}

@@ -1,0 +1,111 @@
+package org.consort.host.member;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.join.Sponsor;
+import org.consort.host.membership.CrashReports;
+import org.consort.host.merge.PartitionMerge;
+import org.consort.host.ordering.OrderingWatchdog;
+import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.state.GroupState;
+import org.consort.host.storage.LogStorage;
+
+/** Derives what users see, the {@link GroupStatus}, from the changes of the membership and from the warnings of the parts. Group's thread. */
+final class StatusReporter implements MembershipListener {
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final LogStorage storage;
+    private final OrderingWatchdog orderingWatchdog;
+    private final PartitionMerge merge;
+    private final Sponsor sponsor;
+    private final CrashReports crashReports;
+    private final RemainingCopies remainingCopies;
+
+    StatusReporter(
+            MemberContext context,
+            GroupState state,
+            LogStorage storage,
+            OrderingWatchdog orderingWatchdog,
+            PartitionMerge merge,
+            Sponsor sponsor,
+            CrashReports crashReports,
+            RemainingCopies remainingCopies) {
+        this.context = context;
+        this.state = state;
+        this.storage = storage;
+        this.orderingWatchdog = orderingWatchdog;
+        this.merge = merge;
+        this.sponsor = sponsor;
+        this.crashReports = crashReports;
+        this.remainingCopies = remainingCopies;
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        context.notes().wasWith(List.of());
+        context.status()
+                .entered(
+                        view, state.published(), state.epoch(), state.protocol().statistics());
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        context.status().installed(view);
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        if (cause == Cause.FORCED) {
+            context.status().installed(view);
+        } else if (cause == Cause.MIGRATED) {
+            context.status().moved(view, state.mainPath().transport);
+        }
+        context.status()
+                .stackChanged(state.published(), state.epoch(), state.protocol().statistics());
+    }
+
+    /** Reports a stall as soon as it has lasted long enough. */
+    void checkStall() {
+        if (!state.stalled().isEmpty() && context.status().state() == Group.State.ACTIVE) {
+            report();
+        }
+    }
+
+    /** Reports whether the group can continue, and why not, or what else an operator has to know. */
+    void report() {
+        String stalled = state.stalled();
+        boolean goesOn = stalled.isEmpty();
+        if (state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
+            return;
+        }
+        String trouble = storage.warning();
+        String stopped = orderingWatchdog.trouble();
+        if (goesOn && !stopped.isEmpty()) {
+            context.status().state(Group.State.BLOCKED, trouble.isEmpty() ? stopped : trouble);
+            return;
+        }
+        if (goesOn) {
+            context.status()
+                    .state(
+                            Group.State.ACTIVE,
+                            Stream.of(trouble, merge.warning(), sponsor.warning())
+                                    .filter(text -> !text.isEmpty())
+                                    .findFirst()
+                                    .orElse(""));
+        } else {
+            String denial = merge.denial();
+            String advice = !denial.isEmpty()
+                    ? "; " + denial
+                    : !state.forceable().isEmpty()
+                            ? ". " + crashReports.missingReports()
+                                    + state.forceAdvice(remainingCopies.forgetful(), remainingCopies.unheard())
+                            : "";
+            context.status().state(Group.State.BLOCKED, stalled + (trouble.isEmpty() ? advice : ". " + trouble));
+        }
+    }
+}

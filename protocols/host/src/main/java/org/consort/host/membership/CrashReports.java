@@ -1,0 +1,629 @@
+package org.consort.host.membership;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.context.GroupContext;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.discovery.GroupSearch;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.runtime.CrashReporter;
+import org.consort.host.runtime.Disk;
+import org.consort.host.runtime.DiskInUseException;
+import org.consort.host.state.GroupState;
+import org.consort.host.state.MissingMembers;
+import org.consort.host.storage.LastViewFile;
+import org.consort.host.storage.LogStorage;
+import org.consort.host.wire.CrashReport;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.LastView;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the others what they have to know if this member dies, see {@link CrashReport}. When only the process dies, the {@link CrashReporter} sends
+ * the report. When the whole machine does, the node sends it when it is back: it is on disk with this member's last view. Group's thread.
+ */
+public final class CrashReports implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CrashReports.class);
+    private static final int EARLY_LIMIT = 64;
+    private static final long RETRY_NANOS = 1_000_000_000L;
+    /** Much shorter than any certificate is valid after its replacement is there. */
+    private static final long RENEWAL_NANOS = 600_000_000_000L;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final Epochs epochs;
+    private final GroupSearch search;
+    private final Disk disk;
+    private final LastViewFile file;
+    private final CrashReporter reporter;
+    private final boolean keepsFiles;
+    private final long announceNanos;
+    private final Set<MemberId> leftOut = new HashSet<>();
+    private Set<MemberId> recordedLeftOut = Set.of();
+    private Set<MemberId> recordedMissing = Set.of();
+    /** Of nodes that are in no view yet. They may have ended while they were admitted, and are then in the next one. */
+    private final Map<MemberId, CrashReport> early = new LinkedHashMap<>();
+
+    private long number;
+    private boolean reading;
+    private boolean writing;
+    private boolean changed;
+    private boolean warned;
+    private boolean prepared;
+    private Runnable whenPrepared = () -> {};
+    private Optional<CrashReport> end = Optional.empty();
+    private volatile boolean closed;
+    /** Whether the last attempt to write the last view has failed. */
+    private volatile boolean unstored;
+
+    private long nextAnnouncementNanos = Long.MIN_VALUE;
+    private long nextRenewalNanos = Long.MIN_VALUE;
+
+    /**
+     * What has to be written.
+     *
+     * @param addresses where the message is sent if this process ends
+     */
+    private record Update(
+            Set<MemberId> leftOut, Set<MemberId> missing, LastView last, List<String> addresses, byte[] message) {}
+
+    public CrashReports(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            FrameSender sender,
+            Epochs epochs,
+            GroupSearch search,
+            LogStorage storage) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.sender = sender;
+        this.epochs = epochs;
+        this.search = search;
+        this.disk = storage.disk();
+        this.file = new LastViewFile(disk);
+        this.reporter = context.environment().crashReporter();
+        this.keepsFiles = context.environment().keepsFiles();
+        this.announceNanos = context.settings().timing().joinRetryNanos() / 2;
+    }
+
+    // ---- after a restart
+
+    /** Reads what an earlier incarnation has written. */
+    public void begin() {
+        context.executors().records().execute(reporter::prepare);
+        if (!keepsFiles) {
+            return;
+        }
+        reading = true;
+        context.executors().storage().execute(this::read);
+    }
+
+    /** Storage executor. */
+    private void read() {
+        if (closed) {
+            return;
+        }
+        Optional<LastView> found = Optional.empty();
+        boolean isNew = false;
+        boolean isDamaged = false;
+        try {
+            found = LastViewFile.read(disk);
+            isNew = found.isEmpty();
+        } catch (DiskInUseException e) {
+            // Without the last view, this node could found another group.
+            context.execute(() -> context.explain(String.valueOf(e.getMessage())));
+            context.environment()
+                    .after(RETRY_NANOS, () -> context.executors().storage().execute(this::read));
+            return;
+        } catch (IOException e) {
+            LOG.warn(
+                    "CONSORT-H410 group={} the last view in {} can't be read: {}",
+                    context.name(),
+                    disk.where(),
+                    e.toString());
+            isDamaged = true;
+        }
+        Optional<LastView> last = found.filter(
+                one -> one.report().member().name().equals(context.self().name()));
+        boolean wasInNone = isNew;
+        boolean forgets = isDamaged;
+        context.execute(() -> {
+            reading = false;
+            // An earlier incarnation in this process may have passed the members on.
+            context.notes().forgets(forgets && context.notes().others().isEmpty());
+            last.ifPresent(this::follows);
+            if (wasInNone && context.notes().remembered().isEmpty()) {
+                context.notes().remembers(List.of(context.self().name()));
+            }
+        });
+    }
+
+    private void follows(LastView last) {
+        MemberId before = last.report().member();
+        LOG.info(
+                "group={} member={} was={} view={} others={}",
+                context.name(),
+                context.self(),
+                before,
+                last.report().number(),
+                last.addresses());
+        context.notes().endedOnDisk(last.report());
+        if (!context.self().succeeds(before)) {
+            context.notes().exceed(before.incarnation());
+            context.finish(End.RENEWED, "the clock of this node was set back since its last start");
+            return;
+        }
+        if (last.left()) {
+            context.notes().remembers(last.others());
+        } else {
+            context.notes().wasWith(last.others());
+        }
+        last.addresses().forEach(search::seek);
+    }
+
+    /** True until this node knows in which view it was last. Meanwhile it does not look for the group. */
+    public boolean isReading() {
+        return reading;
+    }
+
+    /**
+     * At every tick. A node that looks for the group reports the ends of its earlier incarnations to all nodes in reach. A member reports the deaths that it
+     * knows of to the others, until there is a view without the dead: the reporter may not have reached all of them.
+     */
+    public void tick(long nowNanos) {
+        if (nowNanos < nextAnnouncementNanos) {
+            return;
+        }
+        nextAnnouncementNanos = nowNanos + announceNanos;
+        if (context.phase() == Phase.JOINING) {
+            context.notes().reports().forEach(report -> tell(report, peers.all(), nowNanos));
+            return;
+        }
+        for (Peer dead : peers.members()) {
+            CrashReport report = dead.report;
+            if (report != null) {
+                tell(report, peers.members(), nowNanos);
+            }
+        }
+    }
+
+    private void tell(CrashReport report, Collection<Peer> to, long nowNanos) {
+        ByteWriter body = report.write(new ByteWriter());
+        for (Peer peer : to) {
+            if (peer.outUp) {
+                sender.send(peer.id, FrameKind.CRASH_REPORT, body, nowNanos);
+            }
+        }
+    }
+
+    // ---- reports of others
+
+    /** The dead member's node has returned, or another member passes a report on. */
+    public void heard(MemberId from, ByteReader in, long nowNanos) {
+        CrashReport report = CrashReport.read(in);
+        in.atEnd();
+        Peer sender = peers.find(from);
+        boolean isOwn = from.equals(report.member()) || from.succeeds(report.member());
+        if (!isOwn && (sender == null || !sender.member)) {
+            throw new MalformedException(
+                    "a crash report of " + report.member() + " from " + from + ", which is no member");
+        }
+        Peer reported = peers.find(report.member());
+        if (from.succeeds(report.member()) && reported != null && (sender == null || reported.isAliveBeside(sender))) {
+            LOG.debug(
+                    "group={} {} reports that {} crashed, which is alive at {}",
+                    context.name(),
+                    from,
+                    reported.id,
+                    reported.address);
+            return;
+        }
+        take(report, nowNanos);
+    }
+
+    /** The reporter of the dead member's process has sent this. */
+    public void reported(MemberId dead, byte[] content, long nowNanos) {
+        ByteReader in = ByteReader.of(content);
+        CrashReport report = CrashReport.read(in);
+        in.atEnd();
+        if (!report.member().equals(dead)) {
+            throw new MalformedException("a crash report of " + report.member() + " in the name of " + dead);
+        }
+        take(report, nowNanos);
+    }
+
+    private void take(CrashReport report, long nowNanos) {
+        // It may be about to join again: the next view that is written has it, or its name is gone from there.
+        if (!report.isRetained() && state.missing().crashed(report.member()) && context.phase() == Phase.MEMBER) {
+            write();
+        }
+        Peer peer = peers.find(report.member());
+        if (context.phase() != Phase.MEMBER || peer == null || !peer.member) {
+            early.put(report.member(), report);
+            if (report.isOfJoiner() && context.phase() == Phase.MEMBER) {
+                // The protocol may count it already, in a view that is not committed yet.
+                epochs.crashed(report.member(), nowNanos);
+                epochs.neverEntered(report.member(), nowNanos);
+            }
+            if (early.size() > EARLY_LIMIT) {
+                early.remove(early.keySet().iterator().next());
+            }
+            return;
+        }
+        if (peer.report != null) {
+            return;
+        }
+        LOG.info("group={} member={} crashed, as reported: {}", context.name(), peer.id, report);
+        peer.report = report;
+        peers.crashed(peer);
+        judge(peer);
+        tell(report, peers.members(), nowNanos);
+    }
+
+    private void judge(Peer dead) {
+        CrashReport report = dead.report;
+        if (report != null && report.showsContact(context.self(), state.view(), epochs.number())) {
+            dead.diedInContact = true;
+            peers.touch();
+        }
+    }
+
+    /** For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty if there are none, or if the log is on disk. */
+    public String missingReports() {
+        String names = peers.members().stream()
+                .filter(peer -> peer.refuses && !peer.crashed && peer.report == null)
+                .map(peer -> peer.id.name())
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return names.isEmpty() || state.isDurable()
+                ? ""
+                : "Connections to " + names
+                        + " are refused, but no crash report has arrived. Keep this node running. Check the firewall, or start "
+                        + names
+                        + " again with the same data directory. If no crash reporter could run there, CONSORT-H411 in that log says what to configure. ";
+    }
+
+    // ---- while this node is a member, or about to become one
+
+    /**
+     * Before this node is admitted: whether the others would learn what they have to know if it died right after that. If not, this call prepares it,
+     * and {@code then} runs as soon as that is done.
+     */
+    public boolean isPrepared(Runnable then) {
+        whenPrepared = then;
+        if (!prepared && !writing) {
+            write();
+        }
+        return prepared;
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        entered(view);
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        entered(view);
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        entered(view);
+    }
+
+    @Override
+    public void protocolReplaced(View view) {
+        entered(view);
+    }
+
+    /** This member is in another view, or in another epoch. A dead member that was ahead of it may be so no more. */
+    private void entered(View view) {
+        if (view.number() != number) {
+            number = view.number();
+            leftOut.clear();
+            recordedLeftOut = Set.of();
+        }
+        state.missing().entered(view);
+        peers.members().forEach(this::judge);
+        for (Member member : view.members()) {
+            Optional.ofNullable(early.remove(member.id())).ifPresent(report -> take(report, context.now()));
+        }
+        write();
+    }
+
+    /**
+     * Before another node is admitted: whether this one would remember after a crash that the other one may have the group's state. If not, this call
+     * records it.
+     */
+    public boolean remembers(Member joiner) {
+        if (state.missing().add(joiner)) {
+            write();
+        }
+        return recordedMissing.contains(joiner.id());
+    }
+
+    /** A node was not admitted after all. If this one restarted, it would wait for that node. */
+    public void forget(MemberId joiner) {
+        if (state.missing().forget(joiner)) {
+            write();
+        }
+    }
+
+    /** At every tick of a member: renews the reporter's message now and then, since the certificate that has signed it may be replaced. Also writes the last view again if that has failed. */
+    public void renew(long nowNanos) {
+        if (nowNanos >= nextRenewalNanos) {
+            write();
+        }
+    }
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#leavesOut}. */
+    public boolean leavesOut(Collection<MemberId> members) {
+        if (leftOut.addAll(members)) {
+            write();
+        }
+        return recordedLeftOut.containsAll(members);
+    }
+
+    private void write() {
+        changed = true;
+        if (writing) {
+            return;
+        }
+        changed = false;
+        writing = true;
+        nextRenewalNanos = context.now() + RENEWAL_NANOS;
+        Update update = update(report());
+        GroupContext.GroupExecutors executors = context.executors();
+        executors.records().execute(() -> {
+            report(update);
+            if (keepsFiles) {
+                executors.storage().execute(() -> {
+                    boolean done = closed || store(update.last());
+                    context.execute(() -> written(update, done));
+                });
+            } else {
+                context.execute(() -> written(update, true));
+            }
+        });
+    }
+
+    /** What the others have to know if this member dies now. */
+    private CrashReport report() {
+        View view = state.view();
+        Set<Integer> ordinals = new HashSet<>();
+        for (Member member : view.members()) {
+            if (leftOut.contains(member.id())) {
+                ordinals.add(member.ordinal());
+            }
+        }
+        return new CrashReport(context.self(), state.epoch(), view.line(), view.number(), ordinals, false);
+    }
+
+    private Update update(CrashReport report) {
+        List<String> addresses = new ArrayList<>();
+        for (Member member : state.view().members()) {
+            if (!member.id().equals(context.self())) {
+                addresses.add(state.addressOf(member));
+            }
+        }
+        // A member that has no address here was recovered over another transport.
+        addresses.removeIf(String::isEmpty);
+        byte[] message = new byte[0];
+        try {
+            byte[] content = report.write(new ByteWriter()).toBytes();
+            message = state.mainPath().channel.crashReport(content).orElse(message);
+        } catch (IllegalStateException e) {
+            warnOnce("its crash report can't be signed: " + e.getMessage());
+        }
+        return new Update(
+                Set.copyOf(leftOut),
+                state.missing().ids(),
+                new LastView(report, List.copyOf(state.otherNames()), addressesOfOthers(), false),
+                addresses,
+                message);
+    }
+
+    /** Where the other members are, and those that may still have the group's state. */
+    private List<String> addressesOfOthers() {
+        List<String> addresses = new ArrayList<>();
+        for (Member member : state.view().members()) {
+            if (!member.id().equals(context.self())) {
+                addresses.addAll(MissingMembers.addressesOf(member));
+            }
+        }
+        addresses.addAll(state.missing().addresses());
+        return addresses;
+    }
+
+    /** If this fails, nothing is sent that is out of date. */
+    private void report(Update update) {
+        try {
+            if (update.addresses().isEmpty() || update.message().length == 0) {
+                reporter.remove(key());
+            } else {
+                reporter.set(key(), update.addresses(), update.message());
+            }
+        } catch (IOException e) {
+            // The next reporter will send this one.
+            warnOnce("its crash can't be reported: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            reporter.remove(key());
+            warnOnce("its crash can't be reported: " + e.getMessage());
+        }
+    }
+
+    private String key() {
+        return context.name() + " " + context.self();
+    }
+
+    /** Returns true if nothing is left on disk that is out of date, which would mislead the others. */
+    private boolean store(LastView last) {
+        try {
+            file.write(last);
+            unstored = false;
+            return true;
+        } catch (IOException e) {
+            if (!unstored) {
+                warn("the last view can't be kept in " + disk.where() + ": " + e);
+            }
+            unstored = true;
+        }
+        if (!file.hasWritten()) {
+            return true;
+        }
+        try {
+            file.discard();
+            return true;
+        } catch (IOException e) {
+            LOG.warn(
+                    "CONSORT-H412 group={} can't change the file of the last view in {}: {}. Until that works, this member takes part in no view change"
+                            + " that leaves out a silent member",
+                    context.name(),
+                    disk.where(),
+                    e.toString());
+            return false;
+        }
+    }
+
+    private void warnOnce(String why) {
+        if (!warned) {
+            warned = true;
+            warn(why);
+        }
+    }
+
+    private void warn(String why) {
+        LOG.warn(
+                "CONSORT-H411 group={} {}. If this node crashes, half of the members or fewer can't continue without it",
+                context.name(),
+                why);
+    }
+
+    private void written(Update update, boolean done) {
+        if (done) {
+            writing = false;
+            if (unstored) {
+                nextRenewalNanos = context.now() + RETRY_NANOS;
+            }
+            recordedMissing = update.missing();
+            recordedLeftOut = update.last().report().number() == number ? update.leftOut() : recordedLeftOut;
+            if (changed) {
+                write();
+            }
+            if (!prepared && context.phase() == Phase.JOINING) {
+                prepared = true;
+                whenPrepared.run();
+            }
+        } else {
+            context.environment()
+                    .after(
+                            RETRY_NANOS,
+                            () -> context.execute(() -> {
+                                writing = false;
+                                write();
+                            }));
+        }
+    }
+
+    /**
+     * This member is about to end, although its process continues: tells the others what they would have to know after a crash.
+     *
+     * @param agreed whether they have a view without it, so that none waits for this
+     */
+    public void announceEnd(boolean agreed) {
+        CrashReport last = marked(report());
+        end = Optional.of(last);
+        if (!agreed) {
+            context.notes().ended(last);
+        }
+        tell(last, peers.members(), context.now());
+        if (last.isRetained()) {
+            Update update = update(last);
+            context.executors().records().execute(() -> report(update));
+        }
+    }
+
+    private CrashReport marked(CrashReport last) {
+        return state.retained().index() > 0 ? last.retained() : last;
+    }
+
+    /** This node gives up joining. The others may count it as a member already, but it has taken part in nothing. */
+    public void announceGivingUp() {
+        // Nobody counts a joiner that has not received the group's state yet.
+        state.findView().ifPresent(view -> {
+            CrashReport last = marked(CrashReport.ofJoiner(context.self(), state.epoch(), view.line()));
+            context.notes().ended(last);
+            tell(last, peers.all(), context.now());
+            Update update = update(last);
+            context.executors().records().execute(() -> report(update));
+        });
+    }
+
+    /**
+     * This member has ended.
+     *
+     * @param left whether the others have agreed on a view without it, or there are none. If not, they may wait for its report
+     */
+    public void close(boolean left) {
+        // The others have the group's state. If this node returns, it asks them before it founds the group, but does
+        // not depend on their answers.
+        Optional<LastView> remembered = left && !state.otherNames().isEmpty()
+                ? end.map(last -> new LastView(last, List.copyOf(state.otherNames()), addressesOfOthers(), true))
+                : Optional.empty();
+        // The others may not have heard that this member has left, and would wait for it.
+        boolean isAlone = left && state.view().size() == 1;
+        Optional<Update> ofProcess = end.filter(CrashReport::isRetained).map(last -> update(last.ofProcess()));
+        ofProcess.ifPresent(update -> state.retained().isReportedAs(key()));
+        context.executors().records().execute(() -> {
+            if (isAlone) {
+                reporter.remove(key());
+            } else {
+                reporter.send(key());
+            }
+            // If the process dies now, what it has retained dies, too, and nobody has to wait for it.
+            ofProcess.ifPresent(this::report);
+        });
+        closed = true;
+        context.executors().storage().execute(() -> {
+            if (keepsFiles && remembered.isPresent()) {
+                store(remembered.get());
+            }
+            try {
+                if (keepsFiles && left && remembered.isEmpty()) {
+                    file.delete();
+                } else {
+                    file.close();
+                }
+            } catch (IOException e) {
+                LOG.debug("group={} the file of the last view can't be closed", context.name(), e);
+            }
+        });
+    }
+}

@@ -1,0 +1,111 @@
+package org.consort.host.membership;
+
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.log.Lineage;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.peers.Suspicions;
+import org.consort.host.state.GroupState;
+import org.consort.host.storage.LogStorage;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.Heartbeat;
+import org.consort.spi.ByteWriter;
+
+/** Sends heartbeats to all nodes that this member is linked with, unless other frames already show that it is alive. Group's thread. */
+public final class Heartbeats implements MembershipListener {
+
+    private static final int SAID_FACTOR = 5;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final Suspicions suspicions;
+    private final LogStorage storage;
+    private final long intervalNanos;
+
+    public Heartbeats(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            FrameSender sender,
+            Suspicions suspicions,
+            LogStorage storage) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.sender = sender;
+        this.suspicions = suspicions;
+        this.storage = storage;
+        this.intervalNanos = context.settings().timing().heartbeatNanos();
+    }
+
+    public void tick(long nowNanos) {
+        for (Peer peer : peers.all()) {
+            // To a member, any frame is a sign of life. Other nodes need to know this member's view, and so does a
+            // member now and then.
+            boolean silent = nowNanos - peer.lastSentNanos >= intervalNanos;
+            boolean unsaid = nowNanos - peer.lastHeartbeatNanos >= (peer.member ? SAID_FACTOR : 1) * intervalNanos;
+            if (peer.outUp && (peer.member && silent || unsaid)) {
+                peer.lastHeartbeatNanos = nowNanos;
+                if (peer.departed || peer.toldSuspect) {
+                    // It may have forgotten this member and closed its link to here. Without that link it can't answer.
+                    ByteWriter address = new ByteWriter().putText(peer.path.address);
+                    sender.send(peer.id, FrameKind.APPROACH, address, nowNanos);
+                }
+                sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), nowNanos);
+            }
+        }
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        hasten();
+    }
+
+    /** Sends a heartbeat to all linked members immediately, since something changed that they wait for. */
+    public void hasten() {
+        for (Peer peer : peers.members()) {
+            if (peer.outUp) {
+                sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), context.now());
+            }
+        }
+    }
+
+    /** The heartbeat that this member sends to a peer. */
+    public Heartbeat to(Peer peer) {
+        if (context.phase() != Phase.MEMBER) {
+            return Heartbeat.ofJoiner();
+        }
+        View view = state.view();
+        // Members that this one takes for gone don't count when two lines compare their sizes.
+        long now = context.now();
+        long gone = peers.members().stream()
+                .filter(member -> member.crashed || suspicions.suspects(member, now))
+                .count();
+        return Heartbeat.of(
+                        view,
+                        state.lastIndex(),
+                        state.stalled().isEmpty() && state.excluded().isEmpty(),
+                        view.contains(peer.id))
+                .with(historyFor(peer, view))
+                .inEpoch(storage.hasBegun() ? state.epoch() : state.epoch() - 1)
+                .inContactWith(view.size() - (int) gone);
+    }
+
+    private Heartbeat.History historyFor(Peer peer, View view) {
+        Lineage lineage = state.lineage();
+        long theirs = peer.toldLine == view.line() ? peer.toldNumber : 0;
+        return new Heartbeat.History(
+                lineage.origin(),
+                lineage.entries(),
+                lineage.digestAt(view.number()),
+                lineage.minorities(),
+                theirs,
+                lineage.digestAt(theirs));
+    }
+}

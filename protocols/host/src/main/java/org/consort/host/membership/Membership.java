@@ -1,0 +1,237 @@
+package org.consort.host.membership;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.consort.Group;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.context.MembershipListener.Arrival;
+import org.consort.host.context.MembershipListener.Cause;
+import org.consort.host.epochs.EarlyFrames;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.epochs.ProtocolDriver;
+import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.runtime.Environment;
+import org.consort.host.state.GroupState;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.spi.protocol.EpochStart;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes this member's view and epoch, and publishes each change to the {@link MembershipListener}s. It knows none of them. Group's
+ * thread.
+ */
+public final class Membership {
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Epochs epochs;
+    private final ProtocolDriver driver;
+    private final Peers peers;
+    private final SubmissionQueue submissions;
+    private final List<MembershipListener> listeners = new ArrayList<>();
+
+    public Membership(
+            MemberContext context,
+            GroupState state,
+            Epochs epochs,
+            ProtocolDriver driver,
+            Peers peers,
+            SubmissionQueue submissions) {
+        this.context = context;
+        this.state = state;
+        this.epochs = epochs;
+        this.driver = driver;
+        this.peers = peers;
+        this.submissions = submissions;
+    }
+
+    /** Adds listeners. They are called in this order. */
+    public void subscribe(MembershipListener... added) {
+        listeners.addAll(List.of(added));
+    }
+
+    // ---- the first view
+
+    /** Founds the group. */
+    public void found() {
+        Environment environment = context.environment();
+        long line = environment.wallClockMillis() << 16 | environment.random() & 0xffff;
+        View view = new View(
+                line,
+                1,
+                1,
+                context.settings().policy(),
+                context.settings().staticMembers(),
+                1,
+                List.of(context.introduction()));
+        state.stack().factory().validate(state.stack().settings(), view);
+        LOG.info("group={} member={} founds line={}", context.name(), context.self(), Long.toHexString(line));
+        state.lineage().found(view);
+        state.applier().begin(view, 1);
+        start(view, 1, Arrival.FOUNDED);
+    }
+
+    /** This node has caught up with the log, and asks to be admitted. */
+    public void requestAdmission() {
+        for (MembershipListener listener : listeners) {
+            listener.admissionRequested();
+        }
+    }
+
+    /**
+     * The group has admitted this node with this view.
+     *
+     * @param early frames of the protocol that arrived before the view
+     */
+    public void join(View view, EarlyFrames early) {
+        state.applier().install(view);
+        start(view, state.epoch(), Arrival.ADMITTED);
+        early.replay(driver::frame);
+    }
+
+    /** The group was recovered from its members' logs, and continues in this view. */
+    public void resume(View view) {
+        state.applier().install(view);
+        start(view, state.epoch(), Arrival.RECOVERED);
+    }
+
+    /**
+     * Continues alone with the retained state that was taken over.
+     *
+     * @param isForced whether an operator wants that; else no node is in the group any more
+     */
+    public void continueAlone(boolean isForced) {
+        long last = state.lastIndex();
+        View before = state.view();
+        View view = state.alone(last + 1, !isForced);
+        Object[] facts = {
+            context.name(),
+            context.self(),
+            Long.toHexString(view.line()),
+            state.epoch() + 1,
+            last,
+            before.members(),
+            state.published()
+        };
+        if (isForced) {
+            LOG.warn(
+                    "CONSORT-H302 group={} member={} FORCED to continue with the state that this node had retained: line={} epoch={} index={} was={}"
+                            + " stack=\"{}\"",
+                    facts);
+        } else {
+            LOG.warn(
+                    "CONSORT-H304 group={} member={} no node is in the group any more, so it continues with the state that this node had retained:"
+                            + " line={} epoch={} index={} was={} stack=\"{}\"",
+                    facts);
+        }
+        state.applier().install(view);
+        start(view, state.epoch() + 1, Arrival.RETAINED);
+    }
+
+    private void start(View view, long epoch, Arrival how) {
+        context.enter(Phase.MEMBER);
+        peers.enter(view, context.now());
+        peers.all().forEach(Peer::untold);
+        epochs.begin(
+                state.stack(),
+                new EpochStart(epoch, view, view.index() + 1, List.of(), how == Arrival.ADMITTED),
+                context.now());
+        submissions.open();
+        LOG.info("group={} view={} members={} state=active", context.name(), view.number(), view.members());
+
+        for (MembershipListener listener : listeners) {
+            listener.joined(view, how);
+        }
+    }
+
+    // ---- later views
+
+    /** The protocol has installed a view. */
+    public void install(View view) {
+        View before = state.view();
+        state.applier().install(view);
+        List<String> lost = peers.enter(view, context.now());
+        LOG.info(
+                "group={} view={} index={} members={} was={}",
+                context.name(),
+                view.number(),
+                view.index(),
+                view.members(),
+                before.members());
+        for (MembershipListener listener : listeners) {
+            listener.viewInstalled(view, before, lost);
+        }
+    }
+
+    // ---- later epochs
+
+    /** Stops the protocol, and starts that of the current stack behind the last entry, in the current view. */
+    public void beginEpoch(Cause cause, long nowNanos) {
+        epochs.advance(state.stack(), state.view(), state.lastIndex(), nowNanos);
+        for (MembershipListener listener : listeners) {
+            listener.epochBegan(state.view(), cause);
+        }
+        driver.replayEarly(nowNanos);
+    }
+
+    /** Ends the epoch without a vote, and continues alone with this stack in this view. */
+    public void force(ProtocolStack stack, View view) {
+        state.restack(stack);
+        state.applier().install(view);
+        peers.enter(view, context.now());
+        peers.leaveBehind();
+        beginEpoch(Cause.FORCED, context.now());
+    }
+
+    /**
+     * The version of the protocol that this member waited for is available. Its machine begins; at a joiner it begins with the first view
+     * that has the joiner in it.
+     *
+     * @throws IllegalArgumentException if it refuses the settings
+     */
+    public void replaceProtocol(long nowNanos) {
+        ProtocolStack named = state.published();
+        ResolvedStack next = state.stackOf(named).orElseThrow();
+        if (context.phase() == Phase.JOINING) {
+            state.runsOn(next, named.transport());
+            return;
+        }
+        next.factory().validate(next.settings(), state.view());
+        state.runsOn(next, named.transport());
+        state.stalled("");
+        epochs.resume(next, state.view(), nowNanos);
+        for (MembershipListener listener : listeners) {
+            listener.protocolReplaced(state.view());
+        }
+        LOG.info(
+                "group={} epoch={} protocol={} replaced",
+                context.name(),
+                epochs.number(),
+                next.factory().type());
+        driver.replayEarly(nowNanos);
+    }
+
+    // ---- the end
+
+    /**
+     * Ends this member without the protocol. The others are told that this incarnation is over for good, which is as good as proof of a
+     * crash. The only member of a view stays, since the group's state would be lost with it.
+     */
+    public void endUnlessAlone(String why) {
+        if (context.phase() == Phase.MEMBER && state.view().size() == 1) {
+            context.status()
+                    .state(Group.State.BLOCKED, why + "; it stays, since no other member has the group's state");
+            return;
+        }
+        context.finish(End.RENEWED, why);
+    }
+}

@@ -1,0 +1,396 @@
+package org.consort.host.merge;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.discovery.GroupSearch;
+import org.consort.host.log.Lineage;
+import org.consort.host.membership.Heartbeats;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.network.TransportAddress;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.NetworkPaths;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.peers.Suspicions;
+import org.consort.host.state.GroupState;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.Heartbeat;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges partitions when this member meets another side of its group: one that continued without it, or another line altogether. The side
+ * that does not prevail yields, after asking. A member that allows it promises not to yield to the asker's line, so that the two sides
+ * can't both vanish. Group's thread.
+ */
+public final class PartitionMerge implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionMerge.class);
+    private static final long PROBE_FACTOR = 10;
+    private static final long PROMISE_FACTOR = 5;
+    private static final long LOST_FACTOR = 300;
+    /** How many other groups and sides it can deal with at once. */
+    private static final int GROUP_LIMIT = 256;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final NetworkPaths paths;
+    private final Heartbeats heartbeats;
+    private final Suspicions suspicions;
+    private final GroupSearch search;
+    private final long suspicionNanos;
+    private final Map<Long, Long> promises = new HashMap<>();
+    private final Set<Long> told = new HashSet<>();
+    private final Map<String, Long> lost = new HashMap<>();
+    private long nextProbeNanos;
+    private long approachDueNanos;
+    private String warning = "";
+    private String denial = "";
+    private long deniedUntilNanos = Long.MIN_VALUE;
+    /** When this member last met another group. */
+    private long metNanos;
+
+    public PartitionMerge(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            FrameSender sender,
+            NetworkPaths paths,
+            Heartbeats heartbeats,
+            Suspicions suspicions,
+            GroupSearch search) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.sender = sender;
+        this.paths = paths;
+        this.heartbeats = heartbeats;
+        this.suspicions = suspicions;
+        this.search = search;
+        this.suspicionNanos = context.settings().timing().suspicionNanos();
+        this.nextProbeNanos = context.now() + suspicionNanos;
+    }
+
+    /** A node has sent a heartbeat with its line and view. */
+    public void heard(Peer from, Heartbeat theirs, long nowNanos) {
+        if (context.phase() != Phase.MEMBER || !theirs.member()) {
+            return;
+        }
+        boolean isNews = from.toldLine != theirs.line() || from.toldNumber != theirs.number();
+        from.reportedView(theirs.line(), theirs.number());
+        if (state.excluded().isPresent() && theirs.winner()) {
+            askToYield(from, nowNanos);
+            return;
+        }
+        if (theirs.receiverIsMember()) {
+            return;
+        }
+        View ours = state.view();
+        if (!isSameSide(theirs)) {
+            meet(from, theirs, nowNanos);
+        } else if (theirs.number() > ours.number()) {
+            leftBehind(from, theirs, nowNanos);
+        } else if (isNews && theirs.number() < ours.number()) {
+            // It can only tell that it was left behind when it knows that both have the same history.
+            say(from, nowNanos);
+        }
+    }
+
+    /** Whether one of both views follows the other. */
+    private boolean isSameSide(Heartbeat theirs) {
+        return theirs.line() == state.view().line() && !isForked(theirs);
+    }
+
+    /**
+     * Whether two sides with the same line went apart, since each took the other for proven dead: some view that both know by its number is not the same.
+     */
+    private boolean isForked(Heartbeat theirs) {
+        Lineage lineage = state.lineage();
+        Heartbeat.History history = theirs.history();
+        return differ(lineage.digestAt(theirs.number()), history.digest())
+                || differ(lineage.digestAt(history.receiversNumber()), history.receiversDigest());
+    }
+
+    private static boolean differ(long digest, long other) {
+        return digest != Lineage.UNKNOWN && other != Lineage.UNKNOWN && digest != other;
+    }
+
+    /** The group goes on with that member, and with the others of this view that go there, too. They may fail before this node has the group's state. */
+    private void goesTo(Peer other, Heartbeat theirs) {
+        state.retained().retain(state, theirs.line());
+        List<String> names = new ArrayList<>(state.otherNames());
+        names.add(other.id.name());
+        context.notes().wasWith(names);
+    }
+
+    /** The group went on without this member. */
+    private void leftBehind(Peer from, Heartbeat theirs, long nowNanos) {
+        if (theirs.history().receiversNumber() != state.view().number()) {
+            // The other side has to know this member's last view before it can tell whether both have the same history.
+            say(from, nowNanos);
+            return;
+        }
+        // A member that is leaving knows this already. It ends when the protocol says that all remaining members
+        // know it, too.
+        if (!context.isLeaving()) {
+            askToYield(from, nowNanos);
+        }
+    }
+
+    /** Heartbeats can be old: their sender may have died since, and the others too. Only an answer shows that the group's state is there. */
+    private void askToYield(Peer to, long nowNanos) {
+        sender.send(to.id, FrameKind.YIELD_ASK, ours(to).write(new ByteWriter()), nowNanos);
+    }
+
+    private void say(Peer to, long nowNanos) {
+        sender.send(to.id, FrameKind.HEARTBEAT, ours(to).write(new ByteWriter()), nowNanos);
+    }
+
+    /** Another line, or another side of this one. */
+    private void meet(Peer from, Heartbeat theirs, long nowNanos) {
+        View ours = state.view();
+        boolean forced = View.forces(theirs.line()) > View.forces(ours.line());
+        if (from.member && !forced && state.forceable().isEmpty()) {
+            // It has left this member's view, and the protocol does not know that yet: it has to form a view without it
+            // first.
+            suspicions.complain(from.id, "it continued on another line without this member", nowNanos);
+            return;
+        }
+        if (isForeign(from, theirs)) {
+            tellOnce(from, theirs);
+            return;
+        }
+        if (!ours(from).prevailsOver(theirs) && !promised(side(theirs), nowNanos)) {
+            askToYield(from, nowNanos);
+        }
+    }
+
+    /** Names a side: its line, or if that is this member's own, the line and the oldest member. */
+    private long side(Heartbeat theirs) {
+        return theirs.line() == state.view().line() ? theirs.line() ^ ~(long) theirs.eldest() : theirs.line();
+    }
+
+    /**
+     * Whether the other side is a separate group to which this one must not yield: both have entries, and no operator forced one over the other. A
+     * member with a log on disk would not be let in there anyway.
+     */
+    private boolean isForeign(Peer from, Heartbeat theirs) {
+        Heartbeat ours = ours(from);
+        return !ours.isSameGroup(theirs)
+                && View.forces(ours.line()) == View.forces(theirs.line())
+                && (state.isDurable() || ours.hasEntries() && theirs.hasEntries());
+    }
+
+    /** A node does not let this one in. If this member is blocked, that may be why. */
+    public void denied(String address, String why, long nowNanos) {
+        deniedUntilNanos = nowNanos + 2 * PROBE_FACTOR * suspicionNanos;
+        denial = "the node at " + address + " denies this one (" + why
+                + "): have the same 'security' and secrets here as there, and restart this node";
+        context.statusChanged();
+    }
+
+    /** Why another node does not let this one in; empty if none has said so lately. */
+    public String denial() {
+        return context.now() < deniedUntilNanos ? denial : "";
+    }
+
+    /** What an operator has to decide; empty if there is nothing. */
+    public String warning() {
+        return warning;
+    }
+
+    private void warn(String text) {
+        if (!text.equals(warning)) {
+            warning = text;
+            context.statusChanged();
+        }
+    }
+
+    private void tellOnce(Peer from, Heartbeat theirs) {
+        metNanos = context.now();
+        warn(
+                "another group of this name runs, with " + from.id.name()
+                        + ": neither yields, since both have entries of their own or logs on disk (CONSORT-H209 in the log says what to do)");
+        if (told.size() < GROUP_LIMIT && told.add(theirs.history().origin())) {
+            LOG.warn(
+                    "CONSORT-H209 group={} line={} another group of this name runs, with {}, line {}: both were founded separately, and have"
+                            + " acknowledged entries or logs on disk, so neither yields. Decide which one to keep; save what only the other one has, stop its nodes, move"
+                            + " their log-GROUP directories away if there are any, and start them again with the seeds of the one to keep",
+                    context.name(),
+                    Long.toHexString(state.view().line()),
+                    from.id,
+                    Long.toHexString(theirs.line()));
+        }
+    }
+
+    /**
+     * A member of another side asks whether it may yield to this one. An excluded member is about to give up its state itself, unless it is blocked.
+     * Then it may have the newest copy that is left, and answers those in older views like any blocked member. Otherwise each would wait for the other.
+     */
+    public void asked(Peer from, Heartbeat theirs, long nowNanos) {
+        if (context.phase() != Phase.MEMBER || from.member || context.isLeaving()) {
+            return;
+        }
+        boolean isExcluded = state.excluded().isPresent();
+        if (isSameSide(theirs)) {
+            if (theirs.number() >= state.view().number()
+                    || isExcluded && state.stalled().isEmpty()) {
+                return;
+            }
+        } else if (!isExcluded && promises.size() < GROUP_LIMIT && ours(from).prevailsOver(theirs)) {
+            promises.put(side(theirs), nowNanos + PROMISE_FACTOR * suspicionNanos);
+        } else {
+            return;
+        }
+        // The answer needs the digest of the asker's view. No heartbeat may have named that view yet.
+        from.reportedView(theirs.line(), theirs.number());
+        ByteWriter grant = ours(from).write(new ByteWriter().putLong(theirs.line()));
+        sender.send(from.id, FrameKind.YIELD_GRANT, grant, nowNanos);
+    }
+
+    /** A member of a side that prevails allows this one to yield. Meanwhile this side may have changed, or promised not to. */
+    public void granted(Peer from, ByteReader in, long nowNanos) {
+        long line = in.getLong();
+        Heartbeat theirs = Heartbeat.read(in);
+        if (context.phase() != Phase.MEMBER || context.isLeaving()) {
+            return;
+        }
+        if (isSameSide(theirs) && theirs.number() > state.view().number()) {
+            goesTo(from, theirs);
+            boolean isSure = theirs.history().receiversDigest() != Lineage.UNKNOWN;
+            context.finish(
+                    isSure ? End.EXCLUDED : End.DIVERGED,
+                    "view " + theirs.number()
+                            + " of the group was formed without this member, which was taken for dead");
+            return;
+        }
+        // An excluded member can't continue anyway.
+        boolean isForeign = state.excluded().isEmpty() && isForeign(from, theirs);
+        if (isForeign || ours(from).prevailsOver(theirs) || promised(side(theirs), nowNanos)) {
+            return;
+        }
+        // The sender may be in this view: if it was forced, it left the view without the protocol, which could not
+        // remove it.
+        if (line == state.view().line()) {
+            LOG.warn("CONSORT-H206 group={} line={} gives-way-to={}", context.name(), Long.toHexString(line), from.id);
+            goesTo(from, theirs);
+            if (state.isDurable()) {
+                context.notes().joinWithout(line);
+            }
+            context.finish(
+                    End.DIVERGED,
+                    "another part of the group, with " + from.id + ", prevails; this member yields to it and rejoins");
+        }
+    }
+
+    /**
+     * Members fell out of the view. Something between them and this member may have refused connections, so that they seem to be dead: looks for them for a
+     * while.
+     */
+    @Override
+    public void viewInstalled(View view, View before, List<String> names) {
+        long nowNanos = context.now();
+        for (String name : names) {
+            before.member(name).stream()
+                    .flatMap(member -> TransportAddress.of(member).stream())
+                    .forEach(address -> lost.put(address.toString(), nowNanos + LOST_FACTOR * suspicionNanos));
+        }
+        if (!names.isEmpty()) {
+            nextProbeNanos = Math.min(nextProbeNanos, nowNanos + suspicionNanos);
+        }
+    }
+
+    /** Called at every tick. From time to time it looks for other lines at the seeds. */
+    public void tick(long nowNanos) {
+        promises.values().removeIf(until -> until <= nowNanos);
+        if (nowNanos < nextProbeNanos || context.phase() != Phase.MEMBER) {
+            return;
+        }
+        if (nowNanos - metNanos > 2 * PROBE_FACTOR * suspicionNanos) {
+            warn("");
+        }
+        lost.values().removeIf(until -> until <= nowNanos);
+        nextProbeNanos = nowNanos + (lost.isEmpty() ? PROBE_FACTOR : 1) * suspicionNanos;
+        Set<String> addresses = new LinkedHashSet<>(search.discovery().addresses());
+        addresses.addAll(lost.keySet());
+        if (!state.stalled().isEmpty()) {
+            // The member that this one needs may not be among the seeds.
+            addresses.addAll(search.allAddresses());
+        }
+        for (String seed : addresses) {
+            TransportAddress address = paths.address(seed);
+            if (peers.all().stream()
+                    .noneMatch(p -> p.outUp && p.path.address(p.address).equals(address))) {
+                paths.greet(address);
+            }
+        }
+    }
+
+    /** A seed answered. */
+    public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
+        if (id.equals(context.self()) || peers.find(id) != null) {
+            return;
+        }
+        peers.lease(id, path, address, nowNanos + 2 * suspicionNanos);
+    }
+
+    /** A link to a node that isn't a member is up. That node has to link back before it can answer. */
+    public void linked(Peer peer, long nowNanos) {
+        sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path.address), nowNanos);
+        sender.send(peer.id, FrameKind.HEARTBEAT, heartbeats.to(peer).write(new ByteWriter()), nowNanos);
+    }
+
+    /**
+     * Ends this member if the protocol has excluded it while it leaves. Otherwise it keeps its state until it meets a member that has
+     * the group's: the message that excluded this one may have been the last one of members that have died since.
+     */
+    public void checkExclusion(long nowNanos) {
+        if (state.excluded().isEmpty() || context.phase() != Phase.MEMBER) {
+            return;
+        }
+        if (context.isLeaving()) {
+            context.finish(End.EXCLUDED, state.excluded().get());
+            return;
+        }
+        if (nowNanos >= approachDueNanos) {
+            approachDueNanos = nowNanos + context.settings().timing().heartbeatNanos();
+            approachMembers(nowNanos);
+        }
+        if (nowNanos - state.excludedNanos() > context.settings().timing().suspicionNanos()) {
+            state.stalled(state.excluded().get()
+                    + ", and this member keeps its state until it has found one that has the group's");
+        }
+    }
+
+    /** The others have formed a view without this member. They may have closed their links to it, and have to link back to tell it. */
+    private void approachMembers(long nowNanos) {
+        for (Peer peer : peers.members()) {
+            if (peer.outUp) {
+                linked(peer, nowNanos);
+            }
+        }
+    }
+
+    private Heartbeat ours(Peer to) {
+        return heartbeats.to(to);
+    }
+
+    private boolean promised(long line, long nowNanos) {
+        return promises.getOrDefault(line, Long.MIN_VALUE) > nowNanos;
+    }
+}

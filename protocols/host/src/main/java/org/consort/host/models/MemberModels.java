@@ -1,0 +1,96 @@
+package org.consort.host.models;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.consort.Group;
+import org.consort.host.context.MemberContext;
+import org.consort.host.log.LogApplier;
+import org.consort.host.ordering.LinearizableReads;
+import org.consort.host.ordering.VoteAnswers;
+import org.consort.host.runtime.TimerQueue;
+import org.consort.host.submission.SubmissionQueue;
+
+/** The models of one incarnation of the member: creates their state machines and contexts, and runs their timers. Group's thread. */
+public final class MemberModels {
+
+    private final MemberContext context;
+    private final Group group;
+    private final GroupModels models;
+    private final LogApplier applier;
+    private final SubmissionQueue submissions;
+    private final LinearizableReads reads;
+    private final VoteAnswers votes;
+    private final Map<Integer, ModelContext> contexts = new HashMap<>();
+    private final TimerQueue timers = new TimerQueue();
+    private boolean used;
+
+    public MemberModels(
+            MemberContext context,
+            Group group,
+            GroupModels models,
+            LogApplier applier,
+            SubmissionQueue submissions,
+            LinearizableReads reads,
+            VoteAnswers votes) {
+        this.context = context;
+        this.group = group;
+        this.models = models;
+        this.applier = applier;
+        this.submissions = submissions;
+        this.reads = reads;
+        this.votes = votes;
+    }
+
+    /** Creates the state machines, in the state before any entry. */
+    public void start() {
+        applier.replaceModels(() -> models.machines(this::newContext));
+    }
+
+    /** Makes sure that nothing was restored into the state machines yet, before a snapshot is. */
+    public void renew() {
+        if (used) {
+            timers.clear();
+            start();
+        }
+        used = true;
+    }
+
+    /** Whether something may have been restored into the state machines. A new group must not begin with that. */
+    public boolean isUsed() {
+        return used;
+    }
+
+    public List<String> names() {
+        return models.names();
+    }
+
+    /** Names and wire versions, in the form of {@link org.consort.host.wire.ModuleVersion}. */
+    public List<String> versions() {
+        return models.versions();
+    }
+
+    /** Creates the context for the state machine that serves this slot from now on. */
+    public ModelContext newContext(int slot, int target) {
+        ModelContext made = new ModelContext(context, group, submissions, reads, votes, timers, slot, target);
+        contexts.put(slot, made);
+        return made;
+    }
+
+    /** The context of the state machine that serves this slot. */
+    public ModelContext context(int slot) {
+        return Objects.requireNonNull(contexts.get(slot));
+    }
+
+    public TimerQueue timers() {
+        return timers;
+    }
+
+    /** Runs the timers that are due. */
+    public void deadline(long nowNanos) {
+        timers.ring(
+                nowNanos,
+                (slot, token) -> applier.models().number(slot).machine().alarm(token));
+    }
+}

@@ -1,0 +1,153 @@
+package org.consort.host.models;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.consort.Delivery;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.ordering.LinearizableReads;
+import org.consort.host.ordering.VoteAnswers;
+import org.consort.host.runtime.TimerQueue;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.wire.Entries;
+import org.consort.spi.model.StateMachineContext;
+import org.consort.spi.protocol.Tally;
+
+/** A state machine's access to the host, for one incarnation of the member. */
+public final class ModelContext implements StateMachineContext {
+
+    private final MemberContext context;
+    private final Group group;
+    private final SubmissionQueue submissions;
+    private final LinearizableReads reads;
+    private final VoteAnswers votes;
+    private final TimerQueue timers;
+    private final int slot;
+    private final int target;
+    private volatile Optional<Outcome.NotExecuted<?>> refusal = Optional.empty();
+    private final AtomicInteger entering = new AtomicInteger();
+    private volatile boolean over;
+
+    ModelContext(
+            MemberContext context,
+            Group group,
+            SubmissionQueue submissions,
+            LinearizableReads reads,
+            VoteAnswers votes,
+            TimerQueue timers,
+            int slot,
+            int target) {
+        this.context = context;
+        this.group = group;
+        this.submissions = submissions;
+        this.reads = reads;
+        this.votes = votes;
+        this.timers = timers;
+        this.slot = slot;
+        this.target = target;
+    }
+
+    /** From now on, everything that the machine submits is rejected with this, if it is present. Any thread. */
+    public void refuse(Optional<Outcome.NotExecuted<?>> with) {
+        refusal = with;
+    }
+
+    /** True if a submission that was not refused may still be on its way into the submission queue. */
+    public boolean isEntered() {
+        return entering.get() > 0;
+    }
+
+    /** The machine is gone: its tasks, answers and timers are dropped. */
+    public void close() {
+        over = true;
+    }
+
+    @Override
+    public Group group() {
+        return group;
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level) {
+        entering.incrementAndGet();
+        try {
+            Optional<Outcome.NotExecuted<?>> refused = refusal;
+            return refused.isPresent()
+                    ? CompletableFuture.completedFuture(refused.get().asFailure())
+                    : submissions.submit(Entries.MESSAGE, target, payload, level);
+        } finally {
+            entering.decrementAndGet();
+        }
+    }
+
+    @Override
+    public void readPoint(Consumer<Outcome<Receipt>> then) {
+        Optional<Outcome.NotExecuted<?>> refused = refusal;
+        if (refused.isPresent()) {
+            then.accept(refused.get().asFailure());
+            return;
+        }
+        reads.ask(outcome -> {
+            // A machine whose state was saved meanwhile, for an update, gets nothing from the log any more.
+            Optional<Outcome.NotExecuted<?>> busy = refusal;
+            if (outcome instanceof Outcome.Done && busy.isPresent()) {
+                callback(() -> then.accept(busy.get().asFailure()));
+            } else {
+                then.accept(outcome);
+            }
+        });
+    }
+
+    @Override
+    public void answer(long ballot, ByteBuffer answer) {
+        if (answer.remaining() > Tally.ANSWER_LIMIT) {
+            throw new IllegalArgumentException("an answer of " + answer.remaining() + " bytes; the limit is "
+                    + Tally.ANSWER_LIMIT + ": answer with a digest");
+        }
+        byte[] copy = new byte[answer.remaining()];
+        answer.duplicate().get(copy);
+        execute(() -> votes.answer(ballot, copy));
+    }
+
+    @Override
+    public void work(Runnable task) {
+        context.executors().workers().execute(() -> context.guarded("a worker task", task));
+    }
+
+    @Override
+    public boolean callback(Runnable task) {
+        return context.executors().callbacks().offer(task, 0);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> future() {
+        return context.executors().callbacks().future();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        context.execute(() -> {
+            if (!over) {
+                task.run();
+            }
+        });
+    }
+
+    @Override
+    public void callAfter(long delayNanos, long token) {
+        execute(() -> timers.add(context.now() + Math.max(0, delayNanos), slot, token));
+    }
+
+    @Override
+    public boolean eject(MemberId member, String why) {
+        context.execute(() -> context.eject(member, why));
+        return context.phase() != Phase.OVER;
+    }
+}

@@ -1,0 +1,134 @@
+package org.consort.host.ordering;
+
+import org.consort.Outcome.Reason;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.runtime.Callbacks;
+import org.consort.host.storage.DivergenceLog;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.wire.FrameKind;
+import org.consort.spi.ByteWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits memory use when this member's callbacks, or the disk behind its divergence log, lag behind. It asks all members to stop submitting
+ * until this member has caught up. Their submission queues then fill up and answer BUSY, while heartbeats, views and the protocol continue.
+ * A callback that makes no progress for too long must not block the others: this member then leaves and says why. Group's thread.
+ */
+public final class Backpressure {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Backpressure.class);
+
+    private final MemberContext context;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final SubmissionQueue submissions;
+    private final DivergenceLog divergence;
+    private final Callbacks callbacks;
+    private final long limitBytes;
+    private final long stallNanos;
+    private final long noticeNanos;
+    private boolean lagging;
+    private long lastDone;
+    private long progressNanos;
+
+    public Backpressure(
+            MemberContext context,
+            Peers peers,
+            FrameSender sender,
+            SubmissionQueue submissions,
+            DivergenceLog divergence) {
+        this.context = context;
+        this.peers = peers;
+        this.sender = sender;
+        this.submissions = submissions;
+        this.divergence = divergence;
+        this.callbacks = context.executors().callbacks();
+        this.limitBytes = context.settings().bounds().callbackBytes();
+        this.stallNanos = context.settings().timing().callbackStallNanos();
+        this.noticeNanos = context.settings().timing().suspicionNanos();
+    }
+
+    /** True if this member's submissions have to wait. */
+    public boolean holdsBack(long nowNanos) {
+        if (lagging) {
+            return true;
+        }
+        for (Peer peer : peers.all()) {
+            if (peer.slowUntilNanos > nowNanos && peer.member) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A member reports that it can't keep up, or that it can again. It repeats the notice, since one may be lost. */
+    public void notice(Peer from, boolean slow, long nowNanos) {
+        from.slowUntilNanos = slow ? nowNanos + noticeNanos : Long.MIN_VALUE;
+    }
+
+    /** After every burst. */
+    public void look(long nowNanos) {
+        if (lagging ? caughtUp() : callbacks.lag() || divergence.queuedBytes() > limitBytes) {
+            turn(!lagging, nowNanos);
+        }
+    }
+
+    private boolean caughtUp() {
+        return callbacks.caughtUp() && divergence.queuedBytes() <= limitBytes / 2;
+    }
+
+    /** Called at every tick. Repeats the notice while this member lags, since one may be lost. */
+    public void tick(long nowNanos) {
+        look(nowNanos);
+        if (!lagging) {
+            return;
+        }
+        tell(nowNanos);
+        long done = callbacks.done();
+        if (done != lastDone) {
+            lastDone = done;
+            progressNanos = nowNanos;
+        } else if (nowNanos - progressNanos > stallNanos) {
+            context.finish(
+                    End.FAILED,
+                    "a callback of the application has made no progress for "
+                            + stallNanos / 1_000_000 + " ms with " + callbacks.queuedBytes()
+                            + " bytes waiting, and this member must not block the group any longer; see callback.stall.ms");
+        }
+    }
+
+    private void turn(boolean toLagging, long nowNanos) {
+        lagging = toLagging;
+        lastDone = callbacks.done();
+        progressNanos = nowNanos;
+        LOG.info(
+                "group={} callbacks={} queued={} bytes={} journal={}",
+                context.name(),
+                lagging ? "lagging" : "caught-up",
+                callbacks.queued(),
+                callbacks.queuedBytes(),
+                divergence.queuedBytes());
+        if (lagging) {
+            context.counters().add(Count.SLOW_NOTICES);
+            submissions.refuse(
+                    Reason.BUSY,
+                    "this node lags behind the group: " + callbacks.queuedBytes()
+                            + " bytes wait for its callbacks, and "
+                            + divergence.queuedBytes()
+                            + " for its disk; try again when it has caught up");
+        } else if (context.isStaying()) {
+            submissions.open();
+        }
+        tell(nowNanos);
+    }
+
+    private void tell(long nowNanos) {
+        sender.toMembers(FrameKind.SLOW, new ByteWriter().putByte(lagging ? 1 : 0), nowNanos);
+    }
+}

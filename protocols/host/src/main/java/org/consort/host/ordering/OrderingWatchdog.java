@@ -1,0 +1,125 @@
+package org.consort.host.ordering;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.consort.host.context.MemberContext;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.metrics.PauseMeter;
+import org.consort.host.peers.Peers;
+import org.consort.host.state.GroupState;
+import org.consort.host.submission.SubmissionQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out when nothing is ordered although the protocol reports no trouble: it may have a bug, or wait for a member that has not ended an earlier epoch.
+ * Group's thread.
+ */
+public final class OrderingWatchdog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrderingWatchdog.class);
+    private static final long LIMIT_NANOS = 5_000_000_000L;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Peers peers;
+    private final SubmissionQueue submissions;
+    private final Backpressure backpressure;
+    private final PauseMeter pauses;
+    private final Consumer<String> stopped;
+    private long delivered;
+    private long deliveredNanos;
+    private long behindSinceNanos = Long.MAX_VALUE;
+    /** Until when submissions at another member count as if they were here. */
+    private long waitElsewhereUntilNanos = Long.MIN_VALUE;
+
+    private String trouble = "";
+
+    /** @param stopped receives the reason when nothing is ordered any more */
+    public OrderingWatchdog(
+            MemberContext context,
+            GroupState state,
+            Peers peers,
+            SubmissionQueue submissions,
+            Backpressure backpressure,
+            PauseMeter pauses,
+            Consumer<String> stopped) {
+        this.context = context;
+        this.state = state;
+        this.peers = peers;
+        this.submissions = submissions;
+        this.backpressure = backpressure;
+        this.pauses = pauses;
+        this.stopped = stopped;
+    }
+
+    /** At every tick of a member. */
+    public void tick(long nowNanos) {
+        long now = context.counters().get(Count.BLOCKS);
+        if (now != delivered || !state.stalled().isEmpty()) {
+            delivered = now;
+            deliveredNanos = nowNanos;
+        }
+        String found = find(nowNanos);
+        if (found.equals(trouble)) {
+            return;
+        }
+        trouble = found;
+        if (found.isEmpty()) {
+            LOG.info("group={} orders again", context.name());
+        } else {
+            LOG.warn("CONSORT-H306 group={} {}", context.name(), found);
+            stopped.accept(found);
+        }
+        context.statusChanged();
+    }
+
+    private String find(long nowNanos) {
+        String behind = behind(nowNanos);
+        if (!behind.isEmpty() || !hasStopped(nowNanos)) {
+            return behind;
+        }
+        return "nothing was ordered for " + LIMIT_NANOS / 1_000_000_000L
+                + " s although submissions wait, so protocol '"
+                + state.published().protocol()
+                + "' may have failed. If this lasts, start it anew, or another one, with: "
+                + state.forceCommand();
+    }
+
+    /** Members that have not ended an earlier epoch are alive, so nobody suspects them, and no protocol knows of more than its own epoch. */
+    private String behind(long nowNanos) {
+        List<String> names = !pauses.isStill()
+                ? List.of()
+                : peers.members().stream()
+                        .filter(peer -> peer.epoch < state.epoch())
+                        .map(peer -> peer.id.name())
+                        .toList();
+        if (names.isEmpty()) {
+            behindSinceNanos = Long.MAX_VALUE;
+            return "";
+        }
+        behindSinceNanos = Math.min(behindSinceNanos, nowNanos);
+        return nowNanos - behindSinceNanos <= context.settings().timing().suspicionNanos()
+                ? ""
+                : names.stream().collect(Collectors.joining(", ", "nothing was ordered since the stack changed: ", ""))
+                        + " can't end the previous epoch; see there why";
+    }
+
+    /** Whether submissions have waited for long, and nothing was ordered. Members that wait for slow callbacks or for a new view do not count. */
+    public boolean hasStopped(long nowNanos) {
+        return nowNanos - deliveredNanos >= LIMIT_NANOS
+                && (submissions.waitsNanos() >= LIMIT_NANOS || nowNanos < waitElsewhereUntilNanos)
+                && !backpressure.holdsBack(nowNanos);
+    }
+
+    /** Submissions wait for long at another member, which asks whether this one orders anything. */
+    public void waitElsewhere(long nowNanos) {
+        waitElsewhereUntilNanos = nowNanos + LIMIT_NANOS;
+    }
+
+    /** Why nothing is ordered although the protocol reports no trouble; empty if it seems to work. */
+    public String trouble() {
+        return trouble;
+    }
+}

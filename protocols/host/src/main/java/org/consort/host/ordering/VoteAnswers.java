@@ -1,0 +1,164 @@
+package org.consort.host.ordering;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.consort.Delivery;
+import org.consort.Outcome;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.state.GroupState;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.wire.Entries;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.Tally;
+
+/**
+ * Makes sure that this member's answer to every vote gets into the log: by the protocol's collection if it collects, or through the log
+ * itself if it doesn't, or if a view change may have lost the collection. An answer that arrives twice does no harm, since the tallies of
+ * one vote are merged by ordinal. Group's thread.
+ */
+public final class VoteAnswers implements MembershipListener {
+
+    private static final int TALLY_ANSWERS_LIMIT = 100;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Epochs epochs;
+    private final SubmissionQueue submissions;
+    private final Map<Long, byte[]> open = new LinkedHashMap<>();
+    private final Deque<byte[]> waiting = new ArrayDeque<>();
+
+    public VoteAnswers(MemberContext context, GroupState state, Epochs epochs, SubmissionQueue submissions) {
+        this.context = context;
+        this.state = state;
+        this.epochs = epochs;
+        this.submissions = submissions;
+    }
+
+    /** This member's answer. A joiner that replays the entry that opened a vote has none: it is not in the view that was asked. */
+    public void answer(long ballot, byte[] answer) {
+        if (context.phase() != Phase.MEMBER) {
+            return;
+        }
+        boolean abstains = answer.length == 0;
+        if (!abstains) {
+            open.put(ballot, answer);
+        }
+        if (context.isEjected()) {
+            // Its answers can't be trusted. The others wait for it no longer than for any member that is gone.
+            return;
+        }
+        Protocol protocol = epochs.machine();
+        boolean collects = protocol != null && protocol.vote(ballot, ByteBuffer.wrap(answer));
+        if (!collects && !abstains) {
+            submitOwn(ballot, answer);
+        }
+    }
+
+    /** A collection is complete at this member. */
+    public void collected(Tally tally) {
+        Map<Integer, ByteBuffer> part = new LinkedHashMap<>();
+        for (Map.Entry<Integer, ByteBuffer> answer : tally.answers().entrySet()) {
+            part.put(answer.getKey(), answer.getValue());
+            if (part.size() == TALLY_ANSWERS_LIMIT) {
+                submit(new Tally(tally.voteId(), part));
+                part.clear();
+            }
+        }
+        if (!part.isEmpty()) {
+            submit(new Tally(tally.voteId(), part));
+        }
+    }
+
+    /** The log has a tally: gives it to the models. The payload is borrowed. */
+    public void tallied(ByteReader in, long index) {
+        Tally tally = read(in);
+        if (context.phase() == Phase.MEMBER && tally.answers().containsKey(state.ordinal())) {
+            open.remove(tally.voteId());
+        }
+        state.machines().tallied(tally, index);
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        resubmit();
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        resubmit();
+    }
+
+    @Override
+    public void protocolReplaced(View view) {
+        resubmit();
+    }
+
+    /** Submits all open answers through the log, since the protocol may have lost its collections. */
+    public void resubmit() {
+        for (Map.Entry<Long, byte[]> own : open.entrySet()) {
+            submitOwn(own.getKey(), own.getValue());
+        }
+    }
+
+    /** Submits again what the full submission queue has refused. */
+    public void tick() {
+        for (int i = waiting.size(); i > 0; i--) {
+            submit(waiting.removeFirst());
+        }
+    }
+
+    private void submitOwn(long ballot, byte[] answer) {
+        submit(new Tally(ballot, Map.of(state.ordinal(), ByteBuffer.wrap(answer))));
+    }
+
+    private void submit(Tally tally) {
+        submit(write(tally));
+    }
+
+    private void submit(byte[] tally) {
+        submissions
+                .submit(Entries.TALLY, Entries.MESSAGE_TARGET, ByteBuffer.wrap(tally), Delivery.ATOMIC)
+                .thenAccept(outcome -> {
+                    if (outcome instanceof Outcome.NotExecuted<?> rejected
+                            && rejected.reason() == Outcome.Reason.BUSY) {
+                        context.execute(() -> waiting.add(tally));
+                    }
+                });
+    }
+
+    static byte[] write(Tally tally) {
+        ByteWriter out =
+                new ByteWriter().putLong(tally.voteId()).putInt(tally.answers().size());
+        List<Integer> ordinals = new ArrayList<>(tally.answers().keySet());
+        ordinals.sort(null);
+        for (int ordinal : ordinals) {
+            ByteBuffer answer = tally.answers().get(ordinal);
+            out.putInt(ordinal).putBytes(answer == null ? ByteBuffer.allocate(0) : answer);
+        }
+        return out.toBytes();
+    }
+
+    static Tally read(ByteReader in) {
+        long ballot = in.getLong();
+        int count = in.count(Integer.MAX_VALUE, 2 * Integer.BYTES);
+        Map<Integer, ByteBuffer> answers = new LinkedHashMap<>();
+        for (int i = 0; i < count; i++) {
+            int ordinal = in.getInt();
+            answers.put(
+                    ordinal, ByteBuffer.wrap(in.getBytes(Tally.ANSWER_LIMIT)).asReadOnlyBuffer());
+        }
+        in.atEnd();
+        return new Tally(ballot, answers);
+    }
+}

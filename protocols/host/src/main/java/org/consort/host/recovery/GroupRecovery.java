@@ -1,0 +1,498 @@
+package org.consort.host.recovery;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.context.GroupContext;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.RecoveryNotes;
+import org.consort.host.discovery.GroupSearch;
+import org.consort.host.epochs.FrameOrigin;
+import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.membership.Membership;
+import org.consort.host.models.MemberModels;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.network.TransportAddress;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.state.GroupState;
+import org.consort.host.storage.LogStorage;
+import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.RecoveryAnnouncement;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.UndeliveredTail;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restarts a group from its members' logs on disk. The steps follow each other in this file:
+ *
+ * <ol>
+ *   <li><b>Read</b> the files of the log. Every member begins here. If there are none, the recovery is over.
+ *   <li><b>Restore</b> the models from the newest snapshot.
+ *   <li><b>Resume</b> the protocol of each epoch that is on disk, from its records.
+ *   <li><b>Find</b> the other nodes that have the log.
+ *   <li><b>End</b> the old epochs: their protocols deliver what was committed, and agree on the members that continue.
+ *   <li><b>Continue</b> in a new epoch with those members. The old protocols run until all of them have begun it.
+ * </ol>
+ *
+ * <p>The search for a running group continues at the same time, and whichever succeeds first counts. See {@code
+ * docs/adr/0012-recovering-a-group.md}. Group's thread.
+ */
+public final class GroupRecovery implements RecoveringEpoch.Owner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
+
+    /** How far the recovery has come. */
+    private enum Step {
+        /** There is no log to recover from, or it is not needed any more. */
+        NOTHING,
+        /** The files are read and the models restored. */
+        READING,
+        /** The recovered machines run, and look for those of the other members. */
+        SEEKING,
+        /** The group runs again. The old machines serve members that have yet to see that. */
+        SERVING
+    }
+
+    /**
+     * How an epoch ended.
+     *
+     * @param view the first view of the next epoch
+     * @param changed true if the stack was changed, false if the epoch was recovered
+     */
+    private record Ending(View view, boolean changed) {}
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final MemberModels models;
+    private final LogStorage storage;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final GroupSearch search;
+    private final LogReplay reader;
+    private final RecoveryTrigger trigger;
+    private final RecoveryTransport transport;
+    private final List<RecoveringEpoch> recoveringEpochs = new ArrayList<>();
+    private final long retryNanos;
+    private Step step = Step.NOTHING;
+    private Optional<Ending> ending = Optional.empty();
+    private boolean restoring;
+    private boolean spent;
+    private long waitsSinceNanos = Long.MAX_VALUE;
+    private long line;
+    private long nextSayNanos = Long.MIN_VALUE;
+
+    public GroupRecovery(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            MemberModels models,
+            LogStorage storage,
+            Peers peers,
+            FrameSender sender,
+            GroupSearch search,
+            TransportRedirect redirect) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.models = models;
+        this.storage = storage;
+        this.peers = peers;
+        this.sender = sender;
+        this.search = search;
+        this.reader = new LogReplay(context, state, storage);
+        this.trigger = new RecoveryTrigger(context, state);
+        this.transport = new RecoveryTransport(context, state, redirect);
+        this.retryNanos = context.settings().timing().joinRetryNanos() / 2;
+    }
+
+    // ---- 1. read
+
+    /** The first step of every member, whatever stack is configured: what counts is the stack that the group had, and the log names it. */
+    public void begin() {
+        line = context.notes().takeWithout();
+        spent = line != 0;
+        if (!spent) {
+            step = Step.READING;
+            // After all that the previous incarnation has yet to write: a snapshot is written on one executor and
+            // published on the other.
+            GroupContext.GroupExecutors executors = context.executors();
+            executors.transfer().execute(() -> executors.storage().execute(() -> reader.read(this::found)));
+        }
+    }
+
+    // ---- 2. restore
+
+    private void found(List<LogReplay.Found> found) {
+        if (found.isEmpty()) {
+            step = Step.NOTHING;
+            return;
+        }
+        GroupSnapshot.Head newest = found.get(found.size() - 1).head();
+        if (transport.goesWhere(newest)) {
+            return;
+        }
+        line = newest.view().line();
+        models.renew();
+        context.explain("this node restores the state of its models from its log");
+        restoring = true;
+        reader.restore(found, this::restored);
+    }
+
+    // ---- 3. resume the protocols
+
+    private void restored(List<LogReplay.Found> found) {
+        restoring = false;
+        step = Step.SEEKING;
+        Optional<String> missing = state.adopt(found.get(found.size() - 1).head());
+        if (missing.isPresent()) {
+            context.finish(End.FAILED, "the group can't be recovered from the log of this node: " + missing.get());
+            return;
+        }
+        try {
+            for (int i = 0; i < found.size(); i++) {
+                goOn(found.get(i), i == found.size() - 1);
+            }
+        } catch (MalformedException e) {
+            context.finish(
+                    End.FAILED,
+                    "the records in " + storage.disk().where() + " are whole, but make no sense: " + e.getMessage()
+                            + "; were they written by another version?");
+        }
+    }
+
+    private void goOn(LogReplay.Found found, boolean isPresent) {
+        GroupSnapshot.Head head = found.head();
+        Optional<Member> self = RecoveringEpoch.standsFor(head.view(), context.self());
+        ResolvedStack stack = state.stackOf(head.stack()).orElseThrow();
+        if (self.isEmpty()) {
+            throw new IllegalStateException("a log of a group that this node was not in: " + head.view());
+        }
+        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, head.epoch());
+        Protocol machine = stack.factory().create(stack.settings(), self.get().id(), recovering);
+        recovering.runs(machine);
+        recovering.keeps(storage.reopen(found.files(), machine, isPresent));
+        recoveringEpochs.add(recovering);
+        found.files().replay(machine::recovered);
+        machine.resume(
+                new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false), context.now());
+        if (!isPresent) {
+            machine.stop().forEach(block -> block.slab().release());
+        }
+        recovering.returned(context.introduction(), context.now());
+        head.view().members().stream()
+                .flatMap(member -> TransportAddress.of(member).stream())
+                .forEach(address -> search.learn(address.seenFrom(state.mainPath().transport)));
+    }
+
+    // ---- 4. find the other nodes
+
+    /** @param readySinceNanos if this node has a sponsor: since when it waits only for the view with it */
+    public void tick(long nowNanos, Optional<Long> readySinceNanos) {
+        if (step == Step.SEEKING && context.phase() == Phase.JOINING) {
+            explain();
+        }
+        transport.tick(nowNanos);
+        if (spent && context.phase() == Phase.JOINING) {
+            backToTheLog(nowNanos, readySinceNanos);
+        }
+        if (!recoveringEpochs.isEmpty() && nowNanos >= nextSayNanos) {
+            nextSayNanos = nowNanos + retryNanos;
+            say(nowNanos);
+        }
+    }
+
+    private void say(long nowNanos) {
+        List<Long> epochs =
+                recoveringEpochs.stream().map(RecoveringEpoch::epoch).toList();
+        ByteWriter body = new RecoveryAnnouncement(context.introduction(), epochs).write(new ByteWriter());
+        for (Peer peer : peers.all()) {
+            if (peer.outUp) {
+                sender.send(peer.id, FrameKind.RECOVERY_ANNOUNCEMENT, body, nowNanos);
+            }
+        }
+    }
+
+    /** A process announces that it has the log of its member. */
+    public void heard(MemberId from, NetworkPath path, ByteReader in, long nowNanos) {
+        RecoveryAnnouncement announcement = RecoveryAnnouncement.read(in);
+        Member is = announcement.who();
+        if (!is.id().equals(from)) {
+            throw new MalformedException("a recovery announcement of " + is.id() + " sent by " + from);
+        }
+        trigger.met(is, nowNanos);
+        if (recoveringEpochs.isEmpty()) {
+            return;
+        }
+        peers.lease(
+                from,
+                path,
+                is.addresses().getOrDefault(path.transport, ""),
+                nowNanos + 4 * context.settings().timing().suspicionNanos());
+        if (step == Step.SEEKING) {
+            transport.follow(is, announcement.newest());
+        }
+        for (RecoveringEpoch recovering : recoveringEpochs) {
+            if (announcement.epochs().contains(recovering.epoch())) {
+                recovering.returned(is, nowNanos);
+            }
+        }
+    }
+
+    private void explain() {
+        RecoveringEpoch present = last();
+        String refusal = context.notes().refusal();
+        if (!refusal.isEmpty()) {
+            context.explain("this node has the group's log up to epoch " + present.epoch() + ", but " + refusal);
+            return;
+        }
+        context.explain("this node has the group's log up to epoch " + present.epoch()
+                + " and recovers the group with the nodes that have it too: "
+                + (present.stalled().isEmpty() ? "" : present.stalled() + "; ")
+                + "it founds no other group while it has this log. " + state.forceAdvice(Set.of(), Set.of()));
+    }
+
+    // ---- 5. end the old epochs
+
+    /** Handles a frame of an epoch. Returns true if it was for one of the recovered machines. */
+    public boolean frame(FrameOrigin frame, Slab slab, int offset, int length) {
+        for (int i = 0; i < recoveringEpochs.size(); i++) {
+            RecoveringEpoch recovering = recoveringEpochs.get(i);
+            if (frame.epoch() == (int) recovering.epoch()) {
+                recovering.frame(frame.from(), slab, offset, length);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public void burstEnd(long nowNanos) {
+        for (int i = 0; i < recoveringEpochs.size(); i++) {
+            recoveringEpochs.get(i).burstEnd(nowNanos);
+        }
+    }
+
+    public void deadline(long nowNanos) {
+        trigger.look();
+        for (int i = 0; i < recoveringEpochs.size(); i++) {
+            recoveringEpochs.get(i).deadline(nowNanos);
+        }
+    }
+
+    public long nextDeadlineNanos() {
+        long next = Long.MAX_VALUE;
+        for (int i = 0; i < recoveringEpochs.size(); i++) {
+            next = Math.min(next, recoveringEpochs.get(i).machine().nextDeadlineNanos());
+        }
+        return next;
+    }
+
+    @Override
+    public void deliver(RecoveringEpoch by, Block block, long firstIndex) {
+        if (block.level() == Delivery.ATOMIC && ending.isEmpty()) {
+            state.applier().deliver(block, firstIndex, by.epoch());
+            if (state.followChange()) {
+                ending = Optional.of(new Ending(state.view(), true));
+            }
+        }
+    }
+
+    @Override
+    public void installed(RecoveringEpoch by, View view) {
+        if (ending.isEmpty()) {
+            state.replay(view);
+        }
+    }
+
+    @Override
+    public void excluded(RecoveringEpoch by, String why) {
+        if (ending.isPresent()) {
+            return;
+        }
+        // The group is running, or other nodes have its log: this node must not found another.
+        context.notes().joinWithout(line);
+        context.finish(End.RENEWED, "the log of this node's earlier incarnation ends without it: " + why);
+    }
+
+    @Override
+    public void ended(RecoveringEpoch by, View view) {
+        if (ending.isEmpty()) {
+            ending = Optional.of(new Ending(view, false));
+        }
+    }
+
+    /** True between the last entry of an epoch and {@link #advance}. */
+    public boolean isEnding() {
+        return ending.isPresent();
+    }
+
+    // ---- 6. continue in a new epoch
+
+    /** Continues with the next epoch if the current one has ended. Returns true if it did. */
+    public boolean advance(long nowNanos) {
+        if (ending.isEmpty()) {
+            return false;
+        }
+        View next = ending.get().view();
+        boolean changed = ending.get().changed();
+        ending = Optional.empty();
+        last().machine().stop().forEach(block -> block.slab().release());
+        state.endsEpoch();
+        storage.end();
+        if (!state.isHere()) {
+            transport.goesOn();
+        } else if (changed) {
+            stepIn(next, nowNanos);
+        } else if (next.contains(context.self())) {
+            step = Step.SERVING;
+            LOG.info("group={} member={} log=resumed epoch={}", context.name(), context.self(), state.epoch());
+            membership.resume(next);
+        } else if (RecoveringEpoch.standsFor(next, context.self()).isPresent()) {
+            state.replay(next);
+            stepIn(next, nowNanos);
+        } else {
+            excluded(last(), "the others continued without this node");
+        }
+        return true;
+    }
+
+    /** The next epoch began, or was to begin, with an earlier incarnation of this node's member. So it has to be ended, too. */
+    private void stepIn(View view, long nowNanos) {
+        long epoch = state.epoch();
+        ResolvedStack stack = state.stack();
+        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, epoch);
+        MemberId was =
+                RecoveringEpoch.standsFor(view, context.self()).orElseThrow().id();
+        Protocol machine = stack.factory().create(stack.settings(), was, recovering);
+        recovering.runs(machine);
+        storage.open(stack.factory(), stack.settings(), machine, true).ifPresent(recovering::keeps);
+        recoveringEpochs.add(recovering);
+        machine.resume(new EpochStart(epoch, view, state.lastIndex() + 1, List.of(), false), nowNanos);
+        recovering.returned(context.introduction(), context.now());
+        nextSayNanos = nowNanos;
+    }
+
+    /** Every member of the view has begun the current epoch for good, so the old machines are not needed any more. */
+    public void retire() {
+        close();
+        step = Step.NOTHING;
+    }
+
+    public void close() {
+        recoveringEpochs.forEach(recovering -> recovering.machine().close());
+        recoveringEpochs.clear();
+    }
+
+    // ---- if the group is running already
+
+    /**
+     * A running group lets this node in. The node joins with a new incarnation, since the current one may have been in a view meanwhile, as
+     * a recovered member. Returns true if this member ends for that.
+     */
+    public boolean givesWay() {
+        if (step != Step.SEEKING) {
+            return false;
+        }
+        context.notes().joinWithout(line);
+        context.finish(End.RENEWED, "the group is running; this node joins it, and does not need its old log");
+        return true;
+    }
+
+    /** Why this node must not join a group of this line: its log belongs to another one. */
+    public Optional<String> clash(long otherLine) {
+        return RecoveryNotes.clash(line, otherLine, storage.disk().where());
+    }
+
+    /**
+     * This member comes into the group by joining. A log that an operator's forced change made void is set aside, since it may hold what
+     * nobody else knows.
+     */
+    public void comesInto(long joined) {
+        if (spent && joined != line) {
+            storage.setAside(line);
+        }
+    }
+
+    /**
+     * Ends this member if no other lets it in for long, so that the next incarnation reads the log again. The group that it was to join may
+     * be gone, or unable to continue even to admit it, and then the log may be needed.
+     */
+    private void backToTheLog(long nowNanos, Optional<Long> readySinceNanos) {
+        long limit = 4 * context.settings().timing().suspicionNanos();
+        long waits = readySinceNanos.orElse(Math.min(waitsSinceNanos, nowNanos));
+        waitsSinceNanos = waits;
+        if (waits != Long.MAX_VALUE && nowNanos - waits >= limit) {
+            context.finish(End.RENEWED, "no member lets this node in any more; it reads its log again");
+        }
+    }
+
+    // ---- if an operator forces the group
+
+    /** What the log of this node has behind the entries that it could recover. */
+    public UndeliveredTail salvage() {
+        return last().machine().salvage();
+    }
+
+    /** An operator forces the group to go on in this view, with what this node has. */
+    public void goOn(View forced) {
+        ending = Optional.of(new Ending(forced, false));
+    }
+
+    // ---- how far the recovery has come
+
+    /** True until this node knows what it has on disk. Meanwhile it does not look for the group. */
+    public boolean isReading() {
+        return step == Step.READING;
+    }
+
+    /** True while another thread works on the models. */
+    public boolean isRestoring() {
+        return restoring;
+    }
+
+    /** True if this node is in no group but has the log of one, so that it must not found another. */
+    public boolean hasLog() {
+        return context.phase() == Phase.JOINING && (step == Step.SEEKING || spent);
+    }
+
+    /** True while this node looks for members that have the group's log, too. */
+    public boolean isSeeking() {
+        return context.phase() == Phase.JOINING && step == Step.SEEKING && ending.isEmpty();
+    }
+
+    /** True if this member came into the group by recovery, and other members may still need its old machines. */
+    public boolean isServing() {
+        return step == Step.SERVING;
+    }
+
+    /** The line of the log that this node has, or has given up in order to join; 0 for none. */
+    public long line() {
+        return line;
+    }
+
+    private RecoveringEpoch last() {
+        return recoveringEpochs.get(recoveringEpochs.size() - 1);
+    }
+
+    /** Where the log is on disk. */
+    public String directory() {
+        return storage.disk().where();
+    }
+}

@@ -1,0 +1,94 @@
+package org.consort.host.recovery;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.log.StateMachines;
+import org.consort.host.runtime.DiskInUseException;
+import org.consort.host.state.GroupState;
+import org.consort.host.storage.CorruptLogException;
+import org.consort.host.storage.EpochLogFiles;
+import org.consort.host.storage.LogRecovery;
+import org.consort.host.storage.LogStorage;
+import org.consort.host.storage.SnapshotFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads this node's log, and restores the models from its newest snapshot. A damaged log ends the member, with the reason and what to do.
+ */
+final class LogReplay {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
+    private static final long RETRY_NANOS = 5_000_000_000L;
+
+    /** What was read of one epoch log. */
+    public record Found(EpochLogFiles files, GroupSnapshot.Head head) {}
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final LogStorage storage;
+
+    LogReplay(MemberContext context, GroupState state, LogStorage storage) {
+        this.context = context;
+        this.state = state;
+        this.storage = storage;
+    }
+
+    /** Reads the log. Storage executor; the callback gets what was found, oldest first, on the group's thread. */
+    void read(Consumer<List<Found>> then) {
+        try {
+            storage.owner().check(storage.disk());
+            List<Found> found = new ArrayList<>();
+            for (EpochLogFiles files : LogRecovery.read(storage.disk())) {
+                found.add(new Found(
+                        files, SnapshotFile.read(storage.disk(), files.snapshotFile(), GroupSnapshot::readHead)));
+            }
+            context.notes().onlySetAside(found.isEmpty() && LogRecovery.hasSetAside(storage.disk()));
+            context.execute(() -> then.accept(found));
+        } catch (DiskInUseException e) {
+            LOG.warn("CONSORT-H407 group={} member={} waits: {}", context.name(), context.self(), e.getMessage());
+            context.execute(() -> context.explain(String.valueOf(e.getMessage())));
+            context.environment()
+                    .after(RETRY_NANOS, () -> context.executors().storage().execute(() -> read(then)));
+        } catch (CorruptLogException e) {
+            LOG.error("CONSORT-H402 group={} member={} log=refused {}", context.name(), context.self(), e.getMessage());
+            context.execute(() -> context.finish(End.FAILED, String.valueOf(e.getMessage())));
+        } catch (IOException | RuntimeException e) {
+            context.execute(() -> context.finish(
+                    End.FAILED,
+                    "the log of this node in " + storage.disk().where() + " can't be read: " + e
+                            + "; see that the directory can be read, then start the node again"));
+        }
+    }
+
+    /** Restores the newest snapshot. Nothing else uses the models meanwhile. */
+    void restore(List<Found> found, Consumer<List<Found>> then) {
+        Found present = found.get(found.size() - 1);
+        LOG.info(
+                "group={} member={} log=found dir={} epoch={} index={} bytes={}",
+                context.name(),
+                context.self(),
+                storage.disk().where(),
+                present.head().epoch(),
+                present.head().lastIndex(),
+                present.files().bytes());
+        StateMachines models = state.machines();
+        context.executors().transfer().execute(() -> {
+            try {
+                SnapshotFile.read(
+                        storage.disk(), present.files().snapshotFile(), in -> GroupSnapshot.restore(in, models));
+                context.execute(() -> then.accept(found));
+            } catch (OutOfMemoryError e) {
+                GroupSnapshot.outgrows(context);
+            } catch (IOException | RuntimeException | Error e) {
+                context.execute(
+                        () -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e));
+            }
+        });
+    }
+}

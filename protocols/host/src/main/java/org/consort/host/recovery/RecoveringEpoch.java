@@ -1,0 +1,208 @@
+package org.consort.host.recovery;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.storage.EpochLog;
+import org.consort.host.wire.FrameKind;
+import org.consort.spi.Frame;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.Tally;
+import org.consort.spi.transport.Channel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An epoch from before a crash that is recovered from the log. Its machine continues under the identities from before the crash: outside,
+ * processes have their current incarnations; inside, each is the member of its name. Group's thread.
+ */
+final class RecoveringEpoch implements ProtocolContext {
+
+    private static final int PRESENT_LIMIT = 256;
+
+    /** Receives what the machine hands up. */
+    public interface Owner {
+        /** A block of the epoch. */
+        void deliver(RecoveringEpoch by, Block block, long firstIndex);
+
+        /** A view of the epoch. */
+        void installed(RecoveringEpoch by, View view);
+
+        /** The log says that this member was excluded. */
+        void excluded(RecoveringEpoch by, String why);
+
+        /** The epoch is over. The view has the members that continue. */
+        void ended(RecoveringEpoch by, View view);
+    }
+
+    private final MemberContext context;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final Owner owner;
+    private final long epoch;
+    private final Frame frame = new Frame();
+    private final Map<String, MemberId> present = new LinkedHashMap<>();
+    private final Map<MemberId, NetworkPath> toldUp = new LinkedHashMap<>();
+    private String stalled = "";
+    private @Nullable Protocol machine;
+    private @Nullable EpochLog epochLog;
+
+    RecoveringEpoch(MemberContext context, Peers peers, FrameSender sender, Owner owner, long epoch) {
+        this.context = context;
+        this.peers = peers;
+        this.sender = sender;
+        this.owner = owner;
+        this.epoch = epoch;
+    }
+
+    /** The identity of this node's member in a view from before the crash; empty if it is not in that view. */
+    static Optional<Member> standsFor(View view, MemberId self) {
+        return view.member(self.name());
+    }
+
+    void runs(Protocol made) {
+        machine = made;
+    }
+
+    void keeps(EpochLog opened) {
+        epochLog = opened;
+    }
+
+    Protocol machine() {
+        Protocol made = machine;
+        if (made == null) {
+            throw new IllegalStateException("the machine is not made yet");
+        }
+        return made;
+    }
+
+    long epoch() {
+        return epoch;
+    }
+
+    String stalled() {
+        return stalled;
+    }
+
+    /** A process has recovered this epoch: this node's own, or another one. */
+    void returned(Member is, long nowNanos) {
+        MemberId before = present.get(is.name());
+        if (is.id().equals(before) || before == null && present.size() >= PRESENT_LIMIT) {
+            return;
+        }
+        present.put(is.name(), is.id());
+        if (before != null && toldUp.remove(before) != null) {
+            machine().linkDown(before, nowNanos);
+        }
+        machine().returned(is);
+    }
+
+    /** After every burst. */
+    void burstEnd(long nowNanos) {
+        tellLinks(nowNanos);
+        machine().burstEnd(nowNanos);
+    }
+
+    /** A deadline has passed, perhaps this machine's. */
+    void deadline(long nowNanos) {
+        if (machine().nextDeadlineNanos() <= nowNanos) {
+            machine().deadline(nowNanos);
+        }
+    }
+
+    /** Tells the machine which links went up or down. */
+    private void tellLinks(long nowNanos) {
+        for (Map.Entry<String, MemberId> one : present.entrySet()) {
+            if (one.getValue().equals(context.self())) {
+                continue;
+            }
+            Peer peer = peers.find(one.getValue());
+            NetworkPath over = peer != null && peer.outUp ? peer.path : null;
+            NetworkPath before = toldUp.get(one.getValue());
+            if (before != null && before != over) {
+                toldUp.remove(one.getValue());
+                machine().linkDown(one.getValue(), nowNanos);
+            }
+            if (over != null && before != over) {
+                toldUp.put(one.getValue(), over);
+                machine().linkUp(one.getValue(), nowNanos);
+            }
+        }
+    }
+
+    /** A frame of this epoch. Frames from processes that have not recovered it are ignored. */
+    void frame(MemberId from, Slab slab, int offset, int length) {
+        if (from.equals(present.get(from.name()))) {
+            machine().frame(from, slab, offset, length, context.now());
+        }
+    }
+
+    @Override
+    public Channel.Offer send(MemberId to, Frame filled) {
+        MemberId now = present.get(to.name());
+        NetworkPath over = now == null ? null : toldUp.get(now);
+        return now == null || over == null
+                ? Channel.Offer.UNREACHABLE
+                : sender.protocol(now, over, filled, context.now());
+    }
+
+    @Override
+    public Frame frame() {
+        return frame.clear().putByte(FrameKind.PROTOCOL).putInt((int) epoch);
+    }
+
+    @Override
+    public void deliver(Block block, long firstIndex) {
+        owner.deliver(this, block, firstIndex);
+    }
+
+    @Override
+    public void install(View next) {
+        owner.installed(this, next);
+    }
+
+    @Override
+    public void excluded(String why) {
+        owner.excluded(this, why);
+    }
+
+    @Override
+    public void resumed(View next) {
+        owner.ended(this, next);
+    }
+
+    @Override
+    public void stalled(String why) {
+        stalled = why;
+    }
+
+    @Override
+    public void collected(Tally tally) {
+        // There are no votes in an epoch that is only being ended.
+    }
+
+    @Override
+    public void complain(MemberId peer, String why) {
+        // A member that does not return in time is left out.
+    }
+
+    @Override
+    public void store(Frame record) {
+        EpochLog.of(epochLog).store(record);
+    }
+
+    @Override
+    public long sync() {
+        return EpochLog.of(epochLog).sync();
+    }
+}

@@ -1,0 +1,450 @@
+package org.consort.host.stack;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Delivery;
+import org.consort.Force;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.join.Joiner;
+import org.consort.host.membership.Membership;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.ordering.OrderingWatchdog;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.recovery.GroupRecovery;
+import org.consort.host.recovery.RemainingCopies;
+import org.consort.host.security.GroupSecurity;
+import org.consort.host.state.GroupState;
+import org.consort.host.wire.ForceFrame;
+import org.consort.host.wire.ForceFrame.Done;
+import org.consort.host.wire.ForceFrame.Go;
+import org.consort.host.wire.ForceFrame.Offer;
+import org.consort.host.wire.FrameKind;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.protocol.UndeliveredTail;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A stack change that an operator forces on a group whose protocol can't order anything any more. The member that received the command asks
+ * all members that it can reach what they hold. The one that holds most seals its epoch with that, and continues alone on a line that
+ * prevails over every line that was forced less often. The others find that line and rejoin. Only that one step, at one member, changes
+ * anything: whichever member dies before it, the group is as it was. Group's thread.
+ */
+public final class ForcedStackChange {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ForcedStackChange.class);
+
+    private static final String NOTHING_ORDERED = "nothing is ordered although submissions wait";
+
+    /** A forced change that was requested at this member. */
+    private static final class Task {
+        final long token;
+        final ProtocolStack stack;
+        final boolean insists;
+        /** Whether the group continues by itself. Then every member in reach has to answer. */
+        final boolean isAutomatic;
+
+        final CompletableFuture<Outcome<StackChangeResult>> outcome;
+        final Map<MemberId, Offer> offers = new LinkedHashMap<>();
+        final List<MemberId> asked = new ArrayList<>();
+        Optional<MemberId> chosen = Optional.empty();
+        long untilNanos;
+        /** Whether the members were told that submissions wait somewhere, and nothing is ordered. */
+        boolean submissionsWait;
+
+        Task(
+                long token,
+                ProtocolStack stack,
+                boolean insists,
+                boolean isAutomatic,
+                CompletableFuture<Outcome<StackChangeResult>> outcome) {
+            this.token = token;
+            this.stack = stack;
+            this.insists = insists;
+            this.isAutomatic = isAutomatic;
+            this.outcome = outcome;
+        }
+    }
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final StackChange stackChange;
+    private final GroupRecovery recovery;
+    private final Joiner joiner;
+    private final OrderingWatchdog orderingWatchdog;
+    private final RemainingCopies remainingCopies;
+    private @Nullable Task task;
+
+    public ForcedStackChange(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            Peers peers,
+            FrameSender sender,
+            StackChange stackChange,
+            GroupRecovery recovery,
+            Joiner joiner,
+            OrderingWatchdog orderingWatchdog,
+            RemainingCopies remainingCopies) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.peers = peers;
+        this.sender = sender;
+        this.stackChange = stackChange;
+        this.recovery = recovery;
+        this.joiner = joiner;
+        this.orderingWatchdog = orderingWatchdog;
+        this.remainingCopies = remainingCopies;
+    }
+
+    /** A user of this node forces another stack. */
+    public void begin(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        if (!isPossible()) {
+            boolean isAllowed = context.security().mayChange(context.self().name());
+            if (isAllowed && joiner.forceRetained(wanted, how, outcome)) {
+                return;
+            }
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.NOT_A_MEMBER,
+                            "this node is not in the group: " + context.status().stateDetail()));
+            return;
+        }
+        if (task != null) {
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.REFUSED, "this node forces another change already; wait for its outcome"));
+            return;
+        }
+        ProtocolStack stack = context.security().inner(wanted, here());
+        if (!stack.transport().equals(here())) {
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.REFUSED,
+                            "force keeps the transport and its security, which are '" + here()
+                                    + "': force the protocol first, then change those without force"));
+            return;
+        }
+        LOG.warn(
+                "CONSORT-H301 group={} member={} FORCE asked-for stack=\"{}\" how={}",
+                context.name(),
+                context.self(),
+                stack,
+                how);
+        ask(new Task(context.environment().random(), stack, how == Force.EVEN_IF_ORDERING, false, outcome));
+    }
+
+    /** The blocked members have all that is left of the group's state: the one that holds most continues with the present stack. */
+    public void continueWithRemainingCopies() {
+        if (task == null) {
+            ProtocolStack stack = state.published();
+            ask(new Task(context.environment().random(), stack, false, true, new CompletableFuture<>()));
+        }
+    }
+
+    private void ask(Task begun) {
+        begun.untilNanos = context.now() + timeoutNanos();
+        task = begun;
+        begun.submissionsWait |= orderingWatchdog.hasStopped(context.now());
+        ByteWriter ask = new ForceFrame.Ask(begun.token, state.view().line(), begun.submissionsWait, begun.stack)
+                .write(new ByteWriter());
+        for (Peer peer : peers.all()) {
+            boolean asks = peer.member || recovery.isSeeking();
+            if (asks && peer.outUp && !peer.crashed) {
+                begun.asked.add(peer.id);
+                sender.send(peer.id, FrameKind.FORCE, ask, context.now());
+            }
+        }
+        begun.offers.put(context.self(), offer(begun.token, begun.stack, context.self()));
+        choose(begun);
+    }
+
+    /** Only a member, or a node that recovers the group from its log, has anything to go on with. */
+    private boolean isPossible() {
+        return context.phase() == Phase.MEMBER || recovery.isSeeking();
+    }
+
+    /** Why the group can't order anything; empty if it can. */
+    private String wedged() {
+        if (recovery.isSeeking()) {
+            return "it is recovered from its members' logs, and too few of them have returned";
+        }
+        return state.stalled().isEmpty() && orderingWatchdog.hasStopped(context.now())
+                ? NOTHING_ORDERED
+                : state.stalled();
+    }
+
+    private UndeliveredTail held() {
+        return recovery.isSeeking() ? recovery.salvage() : state.protocol().salvage();
+    }
+
+    /** A message from a member of this view about a forced change. */
+    public void heard(Peer from, ForceFrame frame) {
+        if (!isPossible()) {
+            return;
+        }
+        Task now = task;
+        if (frame instanceof ForceFrame.Ask ask && ask.line() == state.view().line()) {
+            if (ask.hasStopped()) {
+                orderingWatchdog.waitElsewhere(context.now());
+            }
+            send(from.id, offer(ask.token(), ask.stack(), from.id));
+        } else if (frame instanceof Go go && go.line() == state.view().line()) {
+            send(from.id, seal(go, from.id));
+        } else if (now == null || now.token != frame.token()) {
+            LOG.debug("group={} from={} a message about a forced change that is over here", context.name(), from.id);
+        } else if (frame instanceof Offer offer) {
+            offered(now, from.id, offer);
+        } else if (frame instanceof Done done) {
+            conclude(now, done);
+        }
+    }
+
+    private void offered(Task now, MemberId from, Offer offer) {
+        if (offer.wedged().equals(NOTHING_ORDERED) && !now.submissionsWait && now.chosen.isEmpty()) {
+            // Members without submissions can't notice that. They judge again, now that it is known.
+            orderingWatchdog.waitElsewhere(context.now());
+            Task again = new Task(now.token + 1, now.stack, now.insists, now.isAutomatic, now.outcome);
+            again.submissionsWait = true;
+            ask(again);
+        } else {
+            now.offers.put(from, offer);
+            choose(now);
+        }
+    }
+
+    /** Continues without the members that do not answer. */
+    public void tick(long nowNanos) {
+        Task now = task;
+        if (now == null || nowNanos < now.untilNanos) {
+            return;
+        }
+        if (now.chosen.isEmpty() && now.isAutomatic) {
+            now.asked.removeAll(now.offers.keySet());
+            finish(
+                    now,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.REFUSED, "no answer from " + now.asked + ", which may hold more"));
+        } else if (now.chosen.isEmpty()) {
+            now.asked.retainAll(now.offers.keySet());
+            choose(now);
+        } else {
+            finish(
+                    now,
+                    new Outcome.Unknown<>(now.chosen.get().name()
+                            + ", which holds most, was told to continue and has not answered; look at the view there"));
+        }
+    }
+
+    /** The member ends. The group answers callers that still wait for the outcome. */
+    public void close() {
+        task = null;
+    }
+
+    private Offer offer(long token, ProtocolStack stack, MemberId by) {
+        return new Offer(
+                token,
+                state.epoch(),
+                state.lastIndex(),
+                held().standing(),
+                wedged(),
+                clash(stack, by).orElse(""));
+    }
+
+    private long timeoutNanos() {
+        return context.settings().timing().suspicionNanos();
+    }
+
+    private String here() {
+        return state.mainPath().transport;
+    }
+
+    private Optional<String> clash(ProtocolStack stack, MemberId by) {
+        GroupSecurity security = context.security();
+        boolean changesNothing = stack.equals(state.published()) && remainingCopies.noOtherNodeHasState();
+        if (!security.mayChange(by.name()) && !changesNothing) {
+            return Optional.of(security.onlyOperators(by.name()));
+        }
+        return stack.transport().equals(here())
+                ? state.clash(stack, state.alone(0, true))
+                : Optional.of("it runs over transport '" + here() + "', and force keeps the transport");
+    }
+
+    /** Once all reachable members have answered, tells the one that holds most to continue. */
+    private void choose(Task now) {
+        if (now.chosen.isPresent() || !now.offers.keySet().containsAll(now.asked)) {
+            return;
+        }
+        MemberId best = context.self();
+        Optional<Offer> most = Optional.ofNullable(now.offers.get(best));
+        for (Map.Entry<MemberId, Offer> each : now.offers.entrySet()) {
+            Offer offer = each.getValue();
+            if (offer.wedged().isEmpty() && !now.insists) {
+                finish(
+                        now,
+                        new Outcome.NotExecuted<>(
+                                Outcome.Reason.REFUSED,
+                                "the protocol is not wedged: it still orders at "
+                                        + each.getKey().name()
+                                        + ". Change the stack without force, or add --insist (in Java, Force.EVEN_IF_ORDERING), which loses what only unreachable members have"));
+                return;
+            }
+            if (!offer.clash().isEmpty()) {
+                finish(
+                        now,
+                        new Outcome.NotExecuted<>(
+                                Outcome.Reason.REFUSED, each.getKey().name() + " can't: " + offer.clash()));
+                return;
+            }
+            if (most.isEmpty() || offer.exceeds(most.get())) {
+                best = each.getKey();
+                most = Optional.of(offer);
+            }
+        }
+        now.chosen = Optional.of(best);
+        now.untilNanos = context.now() + 2 * timeoutNanos();
+        Go go = new Go(now.token, state.view().line(), now.insists, now.isAutomatic, now.stack);
+        if (best.equals(context.self())) {
+            conclude(now, seal(go, context.self()));
+        } else {
+            send(best, go);
+        }
+    }
+
+    /** Seals the epoch with what this member holds, and continues alone. */
+    private Done seal(Go go, MemberId by) {
+        Optional<String> clash = clash(go.stack(), by);
+        if (!go.isAutomatic() && View.forces(state.view().line()) == View.forces(~0L)) {
+            clash = Optional.of("the group was forced too often: found it anew");
+        }
+        String wedged = wedged();
+        if (clash.isPresent() || wedged.isEmpty() && !go.insists()) {
+            String why = clash.orElse(
+                    "the protocol orders again at " + context.self().name());
+            return new Done(go.token(), 0, 0, 0, List.of(), why);
+        }
+        View before = state.view();
+        int salvaged = salvage(held());
+        long last = state.lastIndex();
+        Set<String> names = new TreeSet<>();
+        List.of(before, state.view()).forEach(view -> view.members().forEach(member -> names.add(member.name())));
+        View view = state.alone(last + 1, go.isAutomatic());
+        long epoch = state.epoch() + 1;
+        stackChange.forget();
+        if (recovery.isSeeking()) {
+            state.restack(go.stack());
+            recovery.goOn(view);
+        } else {
+            context.counters().add(Count.FORCED);
+            membership.force(go.stack(), view);
+        }
+        log(
+                go,
+                context.name(),
+                context.self(),
+                Long.toHexString(view.line()),
+                epoch,
+                last,
+                salvaged,
+                before.members(),
+                go.stack());
+        return new Done(go.token(), view.line(), epoch, last, List.copyOf(names), "");
+    }
+
+    private static void log(Go go, Object... facts) {
+        if (go.isAutomatic()) {
+            LOG.warn(
+                    "CONSORT-H304 group={} member={} the other nodes are back without the group's state, so the group continues with what is left of it:"
+                            + " line={} epoch={} index={} salvaged={} was={} stack=\"{}\"",
+                    facts);
+        } else {
+            LOG.warn(
+                    "CONSORT-H302 group={} member={} FORCED line={} epoch={} index={} salvaged={} was={} stack=\"{}\": what only others had is lost"
+                            + " unless they come back, and is then in their divergence files",
+                    facts);
+        }
+    }
+
+    /**
+     * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself, which was not decided. It can't enter that
+     * view and continue: then it stays in the one before, and blocks of members that joined later can't be applied.
+     */
+    private int salvage(UndeliveredTail held) {
+        long before = state.lastIndex();
+        boolean isSeeking = recovery.isSeeking();
+        boolean follows = true;
+        for (UndeliveredTail.Entry entry : held.entries()) {
+            if (entry instanceof UndeliveredTail.Entered entered) {
+                follows &= isSeeking || entered.view().contains(context.self());
+                if (follows) {
+                    state.applier().install(entered.view());
+                }
+            } else if (entry instanceof UndeliveredTail.Ordered ordered
+                    && state.applier().knows(ordered.block())) {
+                int next = ordered.block().level() == Delivery.ATOMIC ? 1 : 0;
+                // Members out of reach may have given receipts of the present epoch for other entries.
+                state.applier().deliver(ordered.block(), state.lastIndex() + next, state.epoch() + 1);
+            }
+        }
+        return (int) (state.lastIndex() - before);
+    }
+
+    private void conclude(Task now, Done done) {
+        if (!done.why().isEmpty()) {
+            finish(now, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, done.why()));
+            return;
+        }
+        Set<String> missing = new TreeSet<>(done.members());
+        now.offers.keySet().forEach(id -> missing.remove(id.name()));
+        finish(
+                now,
+                new Outcome.Done<>(
+                        Receipt.NONE,
+                        new StackChangeResult(done.epoch(), done.index(), done.line(), List.copyOf(missing))));
+    }
+
+    private void finish(Task now, Outcome<StackChangeResult> outcome) {
+        task = null;
+        if (now.isAutomatic) {
+            LOG.info(
+                    "group={} member={} continuing with the remaining copies: {}",
+                    context.name(),
+                    context.self(),
+                    outcome);
+        } else {
+            LOG.warn("CONSORT-H303 group={} member={} FORCE outcome=\"{}\"", context.name(), context.self(), outcome);
+        }
+        settle(now.outcome, outcome);
+    }
+
+    private void settle(CompletableFuture<Outcome<StackChangeResult>> waiting, Outcome<StackChangeResult> outcome) {
+        context.executors().callbacks().execute(() -> waiting.complete(outcome));
+    }
+
+    private void send(MemberId to, ForceFrame frame) {
+        sender.send(to, FrameKind.FORCE, frame.write(new ByteWriter()), context.now());
+    }
+}

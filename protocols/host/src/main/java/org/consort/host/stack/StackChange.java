@@ -1,0 +1,425 @@
+package org.consort.host.stack;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.Receipt;
+import org.consort.StackChangeResult;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.epochs.StackVote;
+import org.consort.host.membership.Membership;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.metrics.PauseMeter;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.ordering.OrderingWatchdog;
+import org.consort.host.peers.FailureDetector;
+import org.consort.host.peers.NetworkPaths;
+import org.consort.host.security.GroupSecurity;
+import org.consort.host.security.SecurityLevel;
+import org.consort.host.state.GroupState;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.wire.Entries;
+import org.consort.host.wire.StackEntry;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the stack of a running group by a vote in the log. The steps follow each other in this file:
+ *
+ * <ol>
+ *   <li><b>Propose.</b> One member submits the proposal.
+ *   <li><b>Vote.</b> Every member applies the proposal and the answers to its {@link StackVote}, which alone holds the decision.
+ *   <li><b>Prepare and answer.</b> Each member creates an idle protocol machine, links over a new transport if there is one ({@link
+ *       TransportMigration}), and submits its answer.
+ *   <li><b>End the epoch</b> at the block with the last missing answer.
+ *   <li><b>Begin the next epoch</b> with the prepared machine.
+ *   <li><b>Answer the caller</b> at the member that proposed the change.
+ * </ol>
+ *
+ * <p>{@link ForcedStackChange} is for a group that can't vote any more. Group's thread.
+ */
+public final class StackChange implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StackChange.class);
+
+    /**
+     * How long, at most, submissions after this member's consent wait for the new epoch. What the old epoch has not delivered by its end is
+     * sent again, so little should be in flight then. But a member that is slow to consent must not hold up the others.
+     */
+    private static final long HOLD_NANOS = 20_000_000;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final Epochs epochs;
+    private final NetworkPaths paths;
+    private final SubmissionQueue submissions;
+    private final OrderingWatchdog orderingWatchdog;
+    private final PauseMeter pauses;
+    private final StackVote vote;
+    private final TransportMigration migration;
+    private final Map<Long, CompletableFuture<Outcome<StackChangeResult>>> own = new HashMap<>();
+
+    private StackEntry.@Nullable Answer unsent;
+    /** Number of the view in which an answer is due; 0 if none is. */
+    private long owedFor;
+    /** Until when submissions wait for the new epoch; if they do. */
+    private long heldUntilNanos = Long.MAX_VALUE;
+
+    public StackChange(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            Epochs epochs,
+            NetworkPaths paths,
+            SubmissionQueue submissions,
+            OrderingWatchdog orderingWatchdog,
+            PauseMeter pauses,
+            FailureDetector detector) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.epochs = epochs;
+        this.paths = paths;
+        this.submissions = submissions;
+        this.orderingWatchdog = orderingWatchdog;
+        this.pauses = pauses;
+        this.vote = state.vote();
+        this.migration = new TransportMigration(context, state, paths, detector, this::submit);
+    }
+
+    // ---- 1. propose
+
+    /** A user of this node wants another stack. */
+    public void propose(ProtocolStack wanted, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        if (context.phase() != Phase.MEMBER) {
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.NOT_A_MEMBER,
+                            "this node is not in the group: " + context.status().stateDetail()));
+            return;
+        }
+        String stopped = orderingWatchdog.trouble();
+        if (!stopped.isEmpty()) {
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.BLOCKED, "the group can't decide on a change: " + stopped));
+            return;
+        }
+        ProtocolStack stack = context.security().inner(wanted, state.mainPath().transport);
+        Optional<String> clash = state.clash(stack, state.view());
+        if (clash.isPresent()) {
+            settle(
+                    outcome,
+                    new Outcome.NotExecuted<>(
+                            Outcome.Reason.REFUSED, context.self().name() + " can't: " + clash.get()));
+            return;
+        }
+        long token = context.environment().random();
+        own.put(token, outcome);
+        submit(new StackEntry.Proposal(token, stack)).thenAccept(result -> {
+            if (result instanceof Outcome.NotExecuted<?> rejected) {
+                context.execute(() -> conclude(token, rejected.asFailure()));
+            }
+        });
+    }
+
+    /** This node needs another epoch of the current stack. */
+    public void restart(CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        long token = context.environment().random();
+        own.put(token, outcome);
+        ProtocolStack present = state.published();
+        submit(new StackEntry.Proposal(token, present, true)).thenAccept(result -> {
+            if (!(result instanceof Outcome.Done)) {
+                context.execute(() ->
+                        conclude(token, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, String.valueOf(result))));
+            }
+        });
+    }
+
+    private CompletableFuture<Outcome<ByteBuffer>> submit(StackEntry entry) {
+        ByteBuffer bytes = ByteBuffer.wrap(entry.write(new ByteWriter()).toBytes());
+        return submissions.submit(Entries.STACK, Entries.MESSAGE_TARGET, bytes, Delivery.ATOMIC);
+    }
+
+    // ---- 2. vote
+
+    /** The log has an entry that {@code origin} submitted. The payload is borrowed. */
+    public void entry(ByteReader in, Member origin, long index) {
+        try {
+            take(StackEntry.read(in), origin, index);
+        } catch (MalformedException e) {
+            // The same bytes are refused by the same rule at every member, so the replicas stay equal.
+            context.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
+        }
+    }
+
+    private void take(StackEntry entry, Member origin, long index) {
+        Optional<StackVote.Decision> decision;
+        if (entry instanceof StackEntry.Proposal proposal) {
+            LOG.info(
+                    "group={} epoch={} index={} member={} proposes=\"{}\"",
+                    context.name(),
+                    state.epoch(),
+                    index,
+                    origin.id(),
+                    proposal.stack());
+            Optional<String> flaw = SecurityLevel.flaw(proposal.stack().transport());
+            decision = flaw.isPresent()
+                    ? StackVote.refusal(proposal.token(), flaw.get())
+                    : vote.proposed(proposal, origin.name(), state.published());
+            if (decision.isEmpty()) {
+                pauses.proposed(context.now());
+                answer(state.view());
+            }
+        } else if (entry instanceof StackEntry.Answer answer) {
+            decision = vote.answered(origin.id(), origin.ordinal(), answer, state.view());
+        } else {
+            vote.opened(origin.ordinal(), (StackEntry.Endpoint) entry);
+            decision = Optional.empty();
+        }
+        if (decision.isPresent()) {
+            judge(decision.get());
+        }
+    }
+
+    private void judge(StackVote.Decision decision) {
+        if (decision instanceof StackVote.Decision.Refusal refusal) {
+            LOG.info("group={} stack=unchanged why=\"{}\"", context.name(), refusal.why());
+            if (vote.pending().isEmpty() && vote.decided().isEmpty()) {
+                epochs.dropPrepared();
+                migration.drop();
+                pauses.fell();
+            }
+            conclude(refusal.token(), new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, refusal.why()));
+        }
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        viewChanged(view);
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        viewChanged(view);
+    }
+
+    /** All members of a view have to be able to run the proposed stack, and the new machine has to suit the view. */
+    private void viewChanged(View view) {
+        vote.viewChanged(view);
+        answer(view);
+    }
+
+    // ---- 3. prepare and answer
+
+    private void answer(View view) {
+        if (vote.pending().isEmpty() || !view.contains(context.self())) {
+            return;
+        }
+        StackEntry.Proposal proposal = vote.pending().get();
+        owedFor = view.number();
+        epochs.dropPrepared();
+        migration.begin(proposal.token(), proposal.stack().transport());
+        answerIfReady();
+    }
+
+    /** Answers once it is known whether this member can run the proposed stack. Over the current transport, that is known immediately. */
+    private void answerIfReady() {
+        if (owedFor == 0 || vote.pending().isEmpty() || context.phase() != Phase.MEMBER) {
+            return;
+        }
+        StackEntry.Proposal proposal = vote.pending().get();
+        Optional<TransportMigration.Readiness> readiness = migration.look(state.view(), vote.endpoints());
+        if (readiness.isPresent()) {
+            owedFor = 0;
+            Optional<String> clash = readiness.get().refusal().or(() -> unwanted(vote.origin(), proposal.again()));
+            if (clash.isEmpty()) {
+                clash = prepare(proposal.stack(), state.view());
+            }
+            unsent = new StackEntry.Answer(proposal.token(), state.view().number(), clash.isEmpty(), clash.orElse(""));
+        }
+    }
+
+    /**
+     * Why this node accepts no change from a member. It always accepts another epoch of the same stack, which a bundle update at that
+     * member needs and which changes nothing.
+     */
+    private Optional<String> unwanted(String by, boolean again) {
+        GroupSecurity security = context.security();
+        return again || security.mayChange(by) ? Optional.empty() : Optional.of(security.onlyOperators(by));
+    }
+
+    /** Creates the machine of the next epoch, idle. Returns the reason if this member could not run it. */
+    private Optional<String> prepare(ProtocolStack wanted, View view) {
+        epochs.dropPrepared();
+        Optional<String> clash = state.clash(wanted, view);
+        if (clash.isPresent()) {
+            return clash;
+        }
+        try {
+            NetworkPath path = paths.at(wanted.transport()).orElseThrow();
+            epochs.prepare(state.stackOf(wanted, path).orElseThrow(), view);
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            LOG.error("CONSORT-H108 group={} stack=\"{}\" can't be made here", context.name(), wanted, e);
+            return Optional.of("its machine can't be made: " + e);
+        }
+    }
+
+    /** Sends the answer that is due, if the submission queue accepts it. */
+    public void tick() {
+        answerIfReady();
+        if (vote.pending().isEmpty() || context.now() >= heldUntilNanos) {
+            letGo();
+        }
+        StackEntry.Answer answer = unsent;
+        if (answer == null || context.phase() != Phase.MEMBER) {
+            return;
+        }
+        letGo();
+        CompletableFuture<Outcome<ByteBuffer>> taken = submit(answer);
+        // A refusal is known immediately: the submission queue is full, or closed for now.
+        boolean refused = taken.isDone() && taken.join() instanceof Outcome.NotExecuted<?>;
+        unsent = refused ? answer : null;
+        if (!refused && answer.agrees() && isPending(answer.token())) {
+            submissions.hold();
+            heldUntilNanos = context.now() + HOLD_NANOS;
+        }
+    }
+
+    private boolean isPending(long token) {
+        return vote.pending().isPresent() && vote.pending().get().token() == token;
+    }
+
+    /** When {@link #tick} is to be called at the latest. */
+    public long nextDeadlineNanos() {
+        return heldUntilNanos;
+    }
+
+    private void letGo() {
+        if (heldUntilNanos != Long.MAX_VALUE) {
+            heldUntilNanos = Long.MAX_VALUE;
+            submissions.letGo();
+        }
+    }
+
+    // ---- 4. end the epoch
+
+    /** A block was applied. If it had the last missing answer, the protocol's later deliveries do not count. */
+    public void endEpochIfDecided() {
+        if (vote.decided().isPresent()) {
+            epochs.end();
+        }
+    }
+
+    // ---- 5. begin the next epoch
+
+    /** Carries out the decided change, if the epoch has ended. The old protocol has returned by now. */
+    public void advance(long nowNanos) {
+        if (!epochs.isEnding()) {
+            return;
+        }
+        StackVote.Decision.Change change = vote.takeDecided().orElseThrow();
+        String transport = change.stack().transport();
+        Optional<NetworkPath> path = paths.at(transport);
+        if (path.isEmpty()) {
+            context.finish(
+                    End.RENEWED,
+                    "the group continued over transport '" + transport
+                            + "', which was removed here after this node had agreed");
+            return;
+        }
+        long epoch = epochs.number() + 1;
+        long lastIndex = state.lastIndex();
+        pauses.changed(new PauseMeter.Change(epoch, lastIndex, change.stack(), state.published()));
+        boolean migrates = switchTo(change, path.get());
+        // No vote waits for this answer. It is the first entry of the new epoch, and so shows that the stack works.
+        unsent = new StackEntry.Answer(change.token(), state.view().number(), true, "");
+        context.counters().add(Count.STACK_CHANGES);
+        membership.beginEpoch(migrates ? Cause.MIGRATED : Cause.VOTED, nowNanos);
+        conclude(
+                change.token(),
+                new Outcome.Done<>(
+                        Receipt.NONE,
+                        new StackChangeResult(epoch, lastIndex, state.view().line(), List.of())));
+    }
+
+    /** Returns true if the group has moved to another network path. */
+    private boolean switchTo(StackVote.Decision.Change change, NetworkPath path) {
+        state.runsOn(next(change.stack(), path), change.stack().transport());
+        state.stalled("");
+        boolean migrates = path != paths.main();
+        if (migrates) {
+            state.applier().moved(change.moved(state.view()));
+            paths.switchTo(path, state.view());
+        }
+        migration.arrived();
+        return migrates;
+    }
+
+    /** The stack that was prepared for the vote, if that can still be used: its bundle may be about to be removed. */
+    private ResolvedStack next(ProtocolStack decided, NetworkPath path) {
+        if (epochs.prepared().filter(made -> made.path() == path).isEmpty()) {
+            epochs.dropPrepared();
+        }
+        return epochs.prepared().or(() -> state.stackOf(decided, path)).orElseThrow();
+    }
+
+    // ---- 6. answer the caller
+
+    private void conclude(long token, Outcome<StackChangeResult> outcome) {
+        CompletableFuture<Outcome<StackChangeResult>> waiting = own.remove(token);
+        if (waiting != null) {
+            settle(waiting, outcome);
+        }
+    }
+
+    private void settle(CompletableFuture<Outcome<StackChangeResult>> waiting, Outcome<StackChangeResult> outcome) {
+        context.executors().callbacks().execute(() -> waiting.complete(outcome));
+    }
+
+    /** The pending proposal is void, since another stack was forced. This node's proposals that are not in the log yet enter it later. */
+    void forget() {
+        Optional<Long> fallen = vote.pending()
+                .map(StackEntry.Proposal::token)
+                .or(() -> vote.decided().map(made -> made.token()));
+        vote.forget();
+
+        migration.drop();
+        pauses.fell();
+        owedFor = 0;
+        unsent = null;
+        fallen.ifPresent(token -> conclude(
+                token,
+                new Outcome.NotExecuted<>(
+                        Outcome.Reason.REFUSED, "the group was forced to go on before all had agreed to this")));
+    }
+
+    /** Ends the wait of this node's callers: the member ends, or nothing is ordered. */
+    public void giveUp(String why) {
+        for (CompletableFuture<Outcome<StackChangeResult>> waiting : own.values()) {
+            settle(waiting, new Outcome.Unknown<>(why));
+        }
+        own.clear();
+    }
+}

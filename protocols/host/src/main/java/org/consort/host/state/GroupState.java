@@ -1,0 +1,449 @@
+package org.consort.host.state;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.epochs.StackValidator;
+import org.consort.host.epochs.StackVote;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.log.Lineage;
+import org.consort.host.log.LogApplier;
+import org.consort.host.log.StateMachines;
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.host.modules.MissingProtocol;
+import org.consort.host.network.NetworkPath;
+import org.consort.host.network.TransportAddress;
+import org.consort.host.peers.NetworkPaths;
+import org.consort.host.runtime.Environment;
+import org.consort.host.storage.LogStorage;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.Protocol;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What this member knows of its group: how far it has applied the log, the view, the stack and its epoch, and whether the group can
+ * continue. Most parts read it. {@link org.consort.host.membership.Membership} changes it for a member; a node that is no member yet
+ * follows the log with {@link #adopt} and {@code replay}. Group's thread.
+ */
+public final class GroupState implements GroupSnapshot.Source {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
+    /** A group that can't continue for a shorter time is not reported: it would alarm people for nothing. */
+    private static final long BLOCKED_NANOS = 100_000_000L;
+
+    private final MemberContext context;
+    private final LogApplier applier;
+    private final Epochs epochs;
+    private final NetworkPaths paths;
+    private final LogStorage storage;
+    private final MissingMembers missing;
+    private final RetainedState retained;
+    private final StackVote vote = new StackVote();
+    private final Set<String> updatingModels = new LinkedHashSet<>();
+    private final StackValidator validator;
+    private ResolvedStack stack;
+    /** Name of the transport that the log says the group runs on. A log may be recovered over another. */
+    private String transport;
+
+    private long adoptedEpoch;
+    private String stalled = "";
+    /** Whether an operator could force the group to continue. */
+    private boolean isForceable;
+
+    private Optional<String> excluded = Optional.empty();
+    private long excludedNanos;
+    private long blockedDueNanos;
+
+    public GroupState(
+            MemberContext context,
+            LogApplier applier,
+            Epochs epochs,
+            NetworkPaths paths,
+            LogStorage storage,
+            MissingMembers missing,
+            RetainedState retained) {
+        this.context = context;
+        this.applier = applier;
+        this.epochs = epochs;
+        this.paths = paths;
+        this.storage = storage;
+        this.missing = missing;
+        this.retained = retained;
+        this.validator = new StackValidator(context.modules());
+        this.transport = mainPath().transport;
+        String configured = context.group().asked().protocol();
+        Settings settings =
+                new Settings("group " + context.name(), context.group().asked().settings());
+        this.stack = stackOf(
+                        new ProtocolStack(configured, settings.under(configured).values()))
+                .orElse(new ResolvedStack(MissingProtocol.INSTANCE, settings, mainPath()));
+    }
+
+    // ---- the log
+
+    public LogApplier applier() {
+        return applier;
+    }
+
+    @Override
+    public long lastIndex() {
+        return applier.lastIndex();
+    }
+
+    /** The fingerprint of the group's history. */
+    public Lineage lineage() {
+        return applier.lineage();
+    }
+
+    public StateMachines machines() {
+        return applier.models();
+    }
+
+    /** Whether the log is kept on disk. */
+    public boolean isDurable() {
+        return storage.isDurable();
+    }
+
+    /** The bundle of a model is being updated from now on, or no longer. */
+    public void updatingModel(String name, boolean updating) {
+        if (updating) {
+            updatingModels.add(name);
+        } else {
+            updatingModels.remove(name);
+        }
+    }
+
+    @Override
+    public Optional<String> missingModel() {
+        return updatingModels.stream()
+                .findFirst()
+                .map(name -> "model '" + name + "' is being replaced at " + context.self());
+    }
+
+    @Override
+    public GroupSnapshot snapshot() {
+        ByteWriter duplicates = new ByteWriter();
+        applier.duplicates().write(duplicates);
+        applier.submissionIds().write(duplicates);
+        lineage().write(duplicates);
+        ByteWriter voteBytes = new ByteWriter();
+        vote.write(voteBytes);
+        GroupSnapshot.Head head = new GroupSnapshot.Head(
+                epoch(),
+                lastIndex(),
+                published(),
+                view(),
+                voteBytes.toBytes(),
+                duplicates.toBytes(),
+                applier.reassembler().partials());
+        return GroupSnapshot.take(head, machines());
+    }
+
+    /** The state that this node keeps while it joins again. */
+    public RetainedState retained() {
+        return retained;
+    }
+
+    // ---- the view
+
+    /** Empty until this node has the group's state. */
+    public Optional<View> findView() {
+        return applier.view();
+    }
+
+    /** Former members that may still have the group's state. */
+    public MissingMembers missing() {
+        return missing;
+    }
+
+    public View view() {
+        return applier.view().orElseThrow();
+    }
+
+    public Protocol protocol() {
+        return epochs.protocol().orElseThrow();
+    }
+
+    /** This member's ordinal in the view. */
+    public int ordinal() {
+        View view = view();
+        return view.members().get(view.rankOf(context.self())).ordinal();
+    }
+
+    public String addressOf(Member member) {
+        return member.addresses().getOrDefault(mainPath().transport, "");
+    }
+
+    /** Names of the nodes that may have the group's state if this one ends: the other members, and those left out that may be alive. */
+    public Set<String> otherNames() {
+        Set<String> names = new TreeSet<>();
+        view().members().forEach(member -> names.add(member.name()));
+        names.addAll(missing.names());
+        names.remove(context.self().name());
+        return names;
+    }
+
+    /** The addresses of the view's members. */
+    public List<String> memberAddresses() {
+        return applier.view()
+                .map(v -> v.members().stream()
+                        .flatMap(m -> TransportAddress.of(m).stream())
+                        .map(TransportAddress::toString)
+                        .toList())
+                .orElse(List.of());
+    }
+
+    /** Whether the group's state is in memory, and no other member in reach has it. */
+    public boolean hasLastCopy() {
+        return !storage.isDurable()
+                && applier.lineage().entries() > 0
+                && (isAlone() || context.status().state() == Group.State.BLOCKED);
+    }
+
+    public boolean isAlone() {
+        return applier.view().filter(view -> view.size() == 1).isPresent();
+    }
+
+    /** The next view, with this member alone. If the group continues by itself, its line prevails over no other that was forced as often. */
+    public View alone(long index, boolean isAutomatic) {
+        View now = view();
+        Member is = context.introduction();
+        int rank = now.rankOf(context.self());
+        Member self = rank < 0
+                ? new Member(now.nextOrdinal(), is.id(), is.addresses(), is.properties())
+                : now.members().get(rank);
+        Environment environment = context.environment();
+        long drawn = environment.wallClockMillis() << 16 | environment.random() & 0xffff;
+        return new View(
+                isAutomatic ? View.siblingLine(now.line(), drawn) : View.forcedLine(now.line(), drawn),
+                now.number() + 1,
+                index,
+                now.policy(),
+                now.quorumOf(),
+                Math.max(now.nextOrdinal(), self.ordinal() + 1),
+                List.of(self));
+    }
+
+    // ---- the stack
+
+    /** The network path that this member is on. */
+    public NetworkPath mainPath() {
+        return paths.main();
+    }
+
+    /** The vote on a proposed stack. */
+    public StackVote vote() {
+        return vote;
+    }
+
+    /** The stack as it runs here, on the network path that this member is on. */
+    public Optional<ResolvedStack> stackOf(ProtocolStack named) {
+        return validator.stack(named, mainPath());
+    }
+
+    /** The stack that the group runs on, or would run on if this node founded it. */
+    public ResolvedStack stack() {
+        return stack;
+    }
+
+    /** The same, as the log names it. */
+    public ProtocolStack published() {
+        return stack.over(transport);
+    }
+
+    /** Whether the group runs on the transport that this member is on. */
+    public boolean isHere() {
+        return transport.equals(mainPath().transport);
+    }
+
+    /** The epoch of the log here. */
+    public long epoch() {
+        return context.phase() == Phase.MEMBER ? epochs.number() : adoptedEpoch;
+    }
+
+    /** Why this member could not continue with another stack in a view; empty if it could. */
+    public Optional<String> clash(ProtocolStack wanted, View view) {
+        return validator.clash(wanted, view, stack);
+    }
+
+    /** The stack as it would run here on this network path; empty if its protocol is not installed. */
+    public Optional<ResolvedStack> stackOf(ProtocolStack named, NetworkPath path) {
+        return validator.stack(named, path);
+    }
+
+    /** The group runs on this stack from now on, over this transport. */
+    public void runsOn(ResolvedStack next, String over) {
+        stack = next;
+        transport = over;
+    }
+
+    // ---- following the log without being a member
+
+    /** Takes over what a snapshot has besides the models' states. Returns the reason if it can't. */
+    public Optional<String> adopt(GroupSnapshot.Head head) {
+        Optional<String> missing = run(head.stack());
+        if (missing.isPresent()) {
+            return missing;
+        }
+        adoptedEpoch = head.epoch();
+        vote.read(ByteReader.of(head.vote()));
+        applier.adoptDuplicates(ByteReader.of(head.duplicates()));
+        applier.reassembler().restore(head.partials());
+        applier.begin(head.view(), head.lastIndex());
+        context.counters().add(Count.TRANSFERS_RECEIVED);
+        return Optional.empty();
+    }
+
+    /** Applies a block that was ordered before this node became a member. Returns the reason if this node can't follow from there. */
+    public Optional<String> replay(Block block) {
+        applier.deliver(block, lastIndex() + 1, adoptedEpoch);
+        Optional<StackVote.Decision.Change> decided = vote.takeDecided();
+        if (decided.isEmpty()) {
+            return Optional.empty();
+        }
+        adoptedEpoch++;
+        return run(decided.get().stack()).or(this::elsewhere);
+    }
+
+    /** Applies a view without this node. */
+    public void replay(View view) {
+        applier.install(view);
+        vote.viewChanged(view);
+    }
+
+    /**
+     * Why this node can't follow the group from here. It then has to ask again on the transport that the group runs on now, like a new
+     * joiner.
+     */
+    public Optional<String> elsewhere() {
+        return isHere() ? Optional.empty() : Optional.of("the group runs on transport '" + transport + "' now");
+    }
+
+    /** Takes over another stack if the log has decided so. Returns true if it did; the epoch is over then. */
+    public boolean followChange() {
+        Optional<StackVote.Decision.Change> decided = vote.takeDecided();
+        decided.flatMap(made -> run(made.stack())).ifPresent(lost -> context.finish(End.FAILED, lost));
+        decided.ifPresent(made -> applier.moved(made.moved(view())));
+        return decided.isPresent();
+    }
+
+    /** The epoch that this node follows without being a member is over. */
+    public void endsEpoch() {
+        adoptedEpoch++;
+    }
+
+    private Optional<String> run(ProtocolStack on) {
+        transport = on.transport();
+        Optional<ResolvedStack> adopted = stackOf(on);
+        adopted.ifPresent(found -> stack = found);
+        return adopted.isPresent()
+                ? Optional.empty()
+                : Optional.of("the group runs on protocol '" + on.protocol() + "', which is not installed here");
+    }
+
+    /** Called after a forced change: this is the stack from now on, and it is not stalled yet. */
+    public void restack(ProtocolStack forced) {
+        run(forced).ifPresent(lost -> {
+            throw new IllegalStateException(lost);
+        });
+        epochs.dropPrepared();
+        excluded = Optional.empty();
+        stalled("");
+    }
+
+    // ---- whether the group can continue
+
+    /** Why the group can't continue now; empty if it can. */
+    public String stalled() {
+        return stalled;
+    }
+
+    /** The same if an operator could force the group to continue in spite of that. */
+    public String forceable() {
+        return isForceable ? stalled : "";
+    }
+
+    /** Why this member was excluded, if the protocol said so. */
+    public Optional<String> excluded() {
+        return excluded;
+    }
+
+    /** The protocol has excluded this member. */
+    public void excluded(String why) {
+        excluded = Optional.of(why);
+        excludedNanos = context.now();
+    }
+
+    /** The protocol can't continue for this reason; empty if it can again. */
+    public void stalled(String why) {
+        stalled(why, true);
+    }
+
+    /** This node can't take part as long as this protocol is being replaced here. */
+    public void replaces(String type) {
+        stalled("protocol '" + type + "' is being replaced at this node", false);
+    }
+
+    private void stalled(String why, boolean forceable) {
+        isForceable = forceable;
+        if (!why.equals(stalled)) {
+            blockedDueNanos = stalled.isEmpty() ? context.now() + BLOCKED_NANOS : blockedDueNanos;
+            stalled = why;
+            LOG.info("group={} state={} why=\"{}\"", context.name(), why.isEmpty() ? "active" : "blocked", why);
+            context.statusChanged();
+        }
+    }
+
+    /**
+     * What an operator can do if the nodes that this one waits for never return, and what that may lose.
+     *
+     * @param forgetful nodes that have returned without their files
+     * @param unheard nodes outside the view that may have the group's state
+     */
+    public String forceAdvice(Set<String> forgetful, Set<String> unheard) {
+        String further = unheard.isEmpty()
+                ? ""
+                : " and " + String.join(", ", unheard) + ", which may have the group's state, too,";
+        String condition = forgetful.isEmpty()
+                ? "If the missing nodes" + further + " never return, and do not continue without this one either"
+                : String.join(", ", forgetful)
+                        + " returned without files (see consort.data), and can't say who else may have the group's state. If nobody has";
+        return condition + ", force the group with: " + forceCommand()
+                + ", or in Java with Group.changeStack. It then continues with what the nodes in reach have, and what only the others have is lost";
+    }
+
+    /** The command that starts the group's present protocol anew. */
+    public String forceCommand() {
+        ProtocolStack present = published();
+        StringBuilder words = new StringBuilder(present.protocol());
+        new TreeMap<>(present.settings())
+                .forEach((key, value) ->
+                        words.append(' ').append(key).append('=').append(value));
+        return "consort shell \"stack set " + context.name() + " " + words + " --force\"";
+    }
+
+    /** When the protocol excluded this member. */
+    public long excludedNanos() {
+        return excludedNanos;
+    }
+
+    /** Whether the group has been stalled for too short a time to report it. */
+    public boolean isBrieflyStalled() {
+        return !stalled.isEmpty() && context.now() < blockedDueNanos;
+    }
+}

@@ -1,0 +1,175 @@
+package org.consort.host.storage;
+
+import java.io.IOException;
+import org.consort.host.context.MemberContext;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.runtime.Disk;
+import org.consort.spi.protocol.Protocol;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps an epoch log short. From time to time it takes a snapshot of the group's state and has the machine store a checkpoint. When both
+ * are on disk, older records are deleted. An epoch log counts only from its first snapshot on. Group's thread.
+ */
+final class LogCompactor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogCompactor.class);
+    private static final long RETRY_NANOS = 2_000_000_000L;
+
+    private enum Step {
+        /** Nothing is under way. */
+        IDLE,
+        /** The machine's records are being written to disk. */
+        STORING,
+        /** The snapshot is being written. */
+        WRITING
+    }
+
+    private final MemberContext context;
+    private final Runnable stored;
+    private final EpochLog epochLog;
+    private final Protocol machine;
+    private final boolean continues;
+    private final Disk disk;
+    private Step step = Step.IDLE;
+    private @Nullable GroupSnapshot snapshot;
+    private long token;
+    private long notBeforeNanos = Long.MIN_VALUE;
+    private boolean again;
+    private boolean closed;
+    private boolean ended;
+    private long takenIndex = -1;
+
+    /**
+     * @param continues whether older epoch logs are still needed by members that have not ended their epochs
+     * @param stored runs when a snapshot is on disk
+     */
+    LogCompactor(
+            MemberContext context, Disk disk, EpochLog epochLog, Protocol machine, boolean continues, Runnable stored) {
+        this.context = context;
+        this.stored = stored;
+        this.disk = disk;
+        this.epochLog = epochLog;
+        this.machine = machine;
+        this.continues = continues;
+        reserveSpace(0);
+    }
+
+    /** Nothing is deleted until the log has reached its limit and another snapshot is on disk. */
+    private void reserveSpace(long snapshotBytes) {
+        long bytes = context.settings().bounds().storageLogBytes() + snapshotBytes;
+        context.environment().dataDirectory().reserve(context.name(), bytes);
+    }
+
+    EpochLog epochLog() {
+        return epochLog;
+    }
+
+    /** After every burst, when the machine has delivered all that it could. */
+    void burstEnd(GroupSnapshot.Source state, long nowNanos) {
+        if (closed) {
+            return;
+        }
+        // A model that is being updated has no state to save now, but will have one soon.
+        if (step == Step.IDLE
+                && isDue(state)
+                && nowNanos >= notBeforeNanos
+                && state.missingModel().isEmpty()) {
+            take(state);
+        } else if (step == Step.STORING && epochLog.onDisk() >= token) {
+            write();
+        }
+    }
+
+    /** Another snapshot at the same index would not make the log shorter. */
+    private boolean isDue(GroupSnapshot.Source state) {
+        boolean isLong = epochLog.bytes() > context.settings().bounds().storageLogBytes();
+        boolean further = state.lastIndex() > takenIndex;
+        return !ended && (again || !epochLog.hasBegun() || isLong && further);
+    }
+
+    /** The machine's epoch has ended: it may be in a state that the models never reach. */
+    void end() {
+        ended = true;
+    }
+
+    private void take(GroupSnapshot.Source state) {
+        epochLog.roll();
+        if (!machine.checkpoint()) {
+            return;
+        }
+        snapshot = state.snapshot();
+        takenIndex = state.lastIndex();
+        token = epochLog.sync();
+        step = Step.STORING;
+    }
+
+    private void write() {
+        GroupSnapshot taken = snapshot;
+        snapshot = null;
+        if (taken == null) {
+            throw new IllegalStateException("no snapshot was taken");
+        }
+        step = Step.WRITING;
+        SnapshotFile file = new SnapshotFile(disk, epochLog.number(), epochLog.generation());
+        context.executors().transfer().execute(() -> {
+            try {
+                long bytes = file.write(continues, taken::writeTo);
+                context.executors().storage().execute(() -> publish(file, bytes));
+            } catch (IOException | RuntimeException | Error e) {
+                // Perhaps writing never began, and nothing has released the snapshot.
+                taken.discard();
+                context.execute(() -> failed(e));
+            }
+        });
+    }
+
+    /** Storage executor. */
+    private void publish(SnapshotFile file, long bytes) {
+        try {
+            file.publish();
+            LogRecovery.dropGenerationsBefore(disk, file.epochLog(), file.generation());
+            if (!continues) {
+                LogRecovery.dropEpochLogsBefore(disk, file.epochLog());
+            }
+            context.execute(() -> done(file.generation(), bytes));
+        } catch (IOException | RuntimeException | Error e) {
+            context.execute(() -> failed(e));
+        }
+    }
+
+    private void done(long generation, long bytes) {
+        step = Step.IDLE;
+        again = false;
+        if (!closed) {
+            reserveSpace(bytes);
+            epochLog.begins(generation);
+            stored.run();
+        }
+    }
+
+    private void failed(Throwable e) {
+        step = Step.IDLE;
+        again = true;
+        notBeforeNanos = context.now() + RETRY_NANOS;
+        LOG.warn("CONSORT-H406 group={} a snapshot can't be kept, trying again: {}", context.name(), e.toString());
+    }
+
+    /** Writes nothing more. */
+    void close() {
+        closed = true;
+        epochLog.close();
+        retire();
+    }
+
+    /** Another compactor takes over. A snapshot that is not being written yet never will be. */
+    void retire() {
+        GroupSnapshot taken = snapshot;
+        snapshot = null;
+        if (taken != null) {
+            taken.discard();
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package org.consort.host.storage;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Group;
+import org.consort.host.context.MemberContext;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.metrics.TimedDisk;
+import org.consort.host.modules.ProtocolStandIn;
+import org.consort.host.runtime.Disk;
+import org.consort.spi.Settings;
+import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the records of protocol machines on disk: an epoch log for each machine that keeps records, and snapshots for the current one.
+ * Group's thread.
+ */
+public final class LogStorage implements EpochLog.Owner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
+
+    private record Kept(EpochLog epochLog, Protocol machine) {}
+
+    private final MemberContext context;
+    private final Runnable snapshotStored;
+    private final Disk disk;
+    private final EpochLog.LogFolder folder;
+    private final List<Kept> all = new ArrayList<>();
+    private @Nullable LogCompactor present;
+    private boolean older;
+    private boolean awaited;
+
+    /** @param snapshotStored runs whenever a snapshot is on disk */
+    public LogStorage(MemberContext context, Runnable snapshotStored) {
+        this.context = context;
+        this.snapshotStored = snapshotStored;
+        this.disk = new TimedDisk(
+                context.environment().disk(context.name()),
+                context::now,
+                context.counters().fsyncs());
+        this.folder = new EpochLog.LogFolder(
+                disk, context.executors().storage(), context.settings().bounds().storageSegmentBytes(), owner());
+    }
+
+    public Disk disk() {
+        return disk;
+    }
+
+    public LogOwner owner() {
+        return new LogOwner(context.name(), context.self().name());
+    }
+
+    /**
+     * Opens an epoch log for a machine that begins, if it keeps records.
+     *
+     * @param continues whether older epoch logs are still needed by members that have not ended their epochs
+     */
+    public Optional<EpochLog> open(ProtocolFactory factory, Settings settings, Protocol machine, boolean continues) {
+        // The stand-in for a protocol that is being updated keeps no records; the next version will.
+        awaited = factory instanceof ProtocolStandIn && isDurable();
+        LogCompactor before = present;
+        present = null;
+        if (before != null) {
+            before.retire();
+        }
+        if (awaited || !factory.isDurable(settings)) {
+            context.environment().dataDirectory().release(context.name());
+            return Optional.empty();
+        }
+        EpochLog epochLog = new EpochLog(0, folder, this);
+        all.add(new Kept(epochLog, machine));
+        present = new LogCompactor(context, disk, epochLog, machine, continues, snapshotStored);
+        return Optional.of(epochLog);
+    }
+
+    /** Reopens the epoch log of a machine that is recovered from it. */
+    public EpochLog reopen(EpochLogFiles files, Protocol machine, boolean isPresent) {
+        EpochLog epochLog = new EpochLog(files.lastGeneration(), folder, this);
+        epochLog.goOnBehind(files);
+        all.add(new Kept(epochLog, machine));
+        if (isPresent) {
+            present = new LogCompactor(context, disk, epochLog, machine, true, snapshotStored);
+        }
+        return epochLog;
+    }
+
+    /** True if what the current machine has said would survive a crash by now, or never will, since the machine keeps no records. */
+    public boolean hasBegun() {
+        LogCompactor compactor = present;
+        return !awaited && (compactor == null || compactor.epochLog().hasBegun());
+    }
+
+    /** Whether the current machine keeps records, or its next version will. */
+    public boolean isDurable() {
+        return present != null || awaited;
+    }
+
+    /** Whether the machine that is to keep records does not exist yet. */
+    public boolean isAwaited() {
+        return awaited;
+    }
+
+    /** The machine that keeps records has ended its epoch, and none follows it yet. */
+    public void end() {
+        LogCompactor compactor = present;
+        if (compactor != null) {
+            compactor.end();
+        }
+    }
+
+    public void burstEnd(GroupSnapshot.Source state, long nowNanos) {
+        LogCompactor compactor = present;
+        if (compactor != null) {
+            compactor.burstEnd(state, nowNanos);
+        }
+    }
+
+    public void tick(long nowNanos) {
+        for (Kept kept : all) {
+            kept.epochLog().tick(nowNanos);
+        }
+    }
+
+    /** True between {@link #leaveOlder} and {@link #dropOlder}. */
+    public boolean hasOlder() {
+        return older;
+    }
+
+    /** Closes the epoch logs of machines that are gone. Their files stay. */
+    public void leaveOlder() {
+        LogCompactor compactor = present;
+        older = all.removeIf(kept -> {
+            boolean old = compactor == null || kept.epochLog() != compactor.epochLog();
+            if (old) {
+                kept.epochLog().close();
+            }
+            return old;
+        });
+    }
+
+    /** Every member of the view has begun the current epoch for good: deletes older epoch logs, which are not needed any more. */
+    public void dropOlder() {
+        LogCompactor compactor = present;
+        if (compactor == null) {
+            return;
+        }
+        leaveOlder();
+        older = false;
+        long number = compactor.epochLog().number();
+        folder.executor().execute(() -> {
+            try {
+                LogRecovery.dropEpochLogsBefore(disk, number);
+            } catch (IOException e) {
+                LOG.warn("CONSORT-H403 group={} old files of the log stay: {}", context.name(), e.toString());
+            }
+        });
+    }
+
+    /** Renames everything that is on disk of this line, so that nothing reads or deletes it. Called before an epoch log is written. */
+    public void setAside(long line) {
+        String prefix = LogRecovery.ASIDE + Long.toHexString(line) + "-";
+        LOG.warn(
+                "CONSORT-H404 group={} line={} the group was forced to go on without what is on disk here: it stays as {} in {}",
+                context.name(),
+                Long.toHexString(line),
+                prefix + "*",
+                disk.where());
+        folder.executor().execute(() -> {
+            try {
+                LogRecovery.setAside(disk, prefix);
+            } catch (IOException e) {
+                LOG.error("CONSORT-H405 group={} the old log can't be set aside", context.name(), e);
+            }
+        });
+    }
+
+    /** The member has ended. Its files stay. */
+    public void close() {
+        LogCompactor compactor = present;
+        present = null;
+        if (compactor != null) {
+            compactor.close();
+        }
+        all.forEach(kept -> kept.epochLog().close());
+        all.clear();
+        context.environment().dataDirectory().release(context.name());
+    }
+
+    @Override
+    public void onGroupThread(Runnable task) {
+        context.execute(task);
+    }
+
+    @Override
+    public void stored(EpochLog epochLog, long token) {
+        machineOf(epochLog).ifPresent(machine -> machine.stored(token, context.now()));
+    }
+
+    @Override
+    public void diskFails(EpochLog epochLog, String why) {
+        if (why.isEmpty()) {
+            LOG.info("group={} member={} disk=works-again dir={}", context.name(), context.self(), disk.where());
+        } else {
+            LOG.error(
+                    "CONSORT-H401 group={} member={} disk=fails dir={} why=\"{}\"; trying again every second",
+                    context.name(),
+                    context.self(),
+                    disk.where(),
+                    why);
+        }
+        if (context.status().state() == Group.State.ACTIVE) {
+            context.statusChanged();
+        }
+        machineOf(epochLog).ifPresent(machine -> machine.diskFails(why, context.now()));
+    }
+
+    private Optional<Protocol> machineOf(EpochLog epochLog) {
+        return all.stream()
+                .filter(kept -> kept.epochLog() == epochLog)
+                .map(Kept::machine)
+                .findFirst();
+    }
+
+    /** What a working member reports about its disk; empty if nothing is wrong. */
+    public String warning() {
+        LogCompactor compactor = present;
+        String trouble = compactor == null ? "" : compactor.epochLog().error();
+        return trouble.isEmpty() ? "" : "this member's disk fails: " + trouble;
+    }
+
+    public void describe(Map<String, String> into) {
+        LogCompactor compactor = present;
+        if (compactor != null) {
+            EpochLog epochLog = compactor.epochLog();
+            into.put("storage.chapter", String.valueOf(epochLog.number()));
+            into.put("storage.generation", String.valueOf(epochLog.generation()));
+            into.put("storage.log.bytes", String.valueOf(epochLog.bytes()));
+            into.put("storage.waiting.bytes", String.valueOf(epochLog.waitingBytes()));
+            into.put("storage.trouble", epochLog.error());
+        }
+    }
+}

@@ -1,0 +1,406 @@
+package org.consort.host.update;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.consort.Group;
+import org.consort.Registration;
+import org.consort.host.context.GroupContext;
+import org.consort.host.context.GroupStatus;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.membership.Membership;
+import org.consort.host.models.GroupModels;
+import org.consort.host.models.ModelSlot;
+import org.consort.host.network.ReplaceableChannel;
+import org.consort.host.network.ReplaceableTransport;
+import org.consort.host.state.GroupState;
+import org.consort.host.wire.ModuleVersion;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.transport.Transport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the bundles of a group's modules be updated while the group runs. The caller that removes a module only queues a command for the
+ * group's thread, and learns when the group no longer uses the module. If a module is missing for longer than {@code replace.limit.ms},
+ * this node leaves the group until the module is back. Thread-safe.
+ */
+public final class BundleUpdates {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BundleUpdates.class);
+
+    private static final String TRANSPORT = "the transport";
+    private static final String PROTOCOL = "protocol '";
+    private static final long RETRY_NANOS = 100_000_000L;
+
+    /** The parts of the current member that carry out updates. */
+    public record Running(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            ModelBundleUpdates models,
+            ProtocolBundleUpdate protocol,
+            TransportBundleUpdate transport) {}
+
+    private final GroupStatus status;
+    private final GroupModels models;
+    private final Supplier<Optional<Running>> running;
+    private final GroupContext host;
+    private final Map<String, Registration> limits = new LinkedHashMap<>();
+    private final Map<Chain, CompletableFuture<Boolean>> last = new EnumMap<>(Chain.class);
+
+    /** @param running the current member; empty between two incarnations */
+    public BundleUpdates(GroupContext host, GroupModels models, Supplier<Optional<Running>> running) {
+        this.status = host.status();
+        this.models = models;
+        this.running = running;
+        this.host = host;
+    }
+
+    /**
+     * A module is about to be removed.
+     *
+     * @return true when the group no longer uses it and waits for another version; false if the group can't continue without it
+     */
+    public CompletableFuture<Boolean> goes(Object module) {
+        if (module instanceof ModelFactory factory) {
+            return then(Chain.MODULES, () -> modelGoes(factory));
+        }
+        if (module instanceof ProtocolFactory factory) {
+            // Immediately: other commands may take long, and a vote for this protocol may come first.
+            host.modules().remember(factory);
+            return then(Chain.MODULES, () -> protocolGoes(factory));
+        }
+        if (module instanceof Transport transport) {
+            return then(Chain.TRANSPORT, () -> transportGoes(transport));
+        }
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /**
+     * A module was added.
+     *
+     * @return true when the group uses it or does not need it; false if the group can't continue with it
+     */
+    public CompletableFuture<Boolean> comes(Object module) {
+        if (module instanceof ModelFactory factory) {
+            return then(Chain.MODULES, () -> modelComes(factory));
+        }
+        if (module instanceof ProtocolFactory factory) {
+            return then(Chain.MODULES, () -> protocolComes(factory));
+        }
+        if (module instanceof Transport transport) {
+            return then(Chain.TRANSPORT, () -> transportComes(transport));
+        }
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /** Returns true if no member can start now because a module is missing. Then {@code retry} runs when the module may be back. */
+    public boolean delay(Runnable retry) {
+        List<String> absent = absent();
+        if (absent.isEmpty()) {
+            return false;
+        }
+        String waits = "waiting for the bundles of " + String.join(", ", absent);
+        if (!status.stateDetail().endsWith(waits)) {
+            status.state(Group.State.JOINING, status.stateDetail() + "; " + waits);
+        }
+        host.environment().after(RETRY_NANOS, retry);
+        return true;
+    }
+
+    /** Ends a member that started while a module was being removed. */
+    public void check(MemberContext begun) {
+        List<String> absent = absent();
+        if (!absent.isEmpty()) {
+            begun.finish(End.RENEWED, String.join(", ", absent) + " went away");
+        }
+    }
+
+    /** The missing modules that a member needs before it can start. */
+    private List<String> absent() {
+        List<String> all = new ArrayList<>();
+        models.absent().forEach(name -> all.add("model '" + name + "'"));
+        if (isAway(status.transport())) {
+            all.add(TRANSPORT);
+        }
+        if (host.modules().isAway(status.stack().protocol())) {
+            all.add(PROTOCOL + status.stack().protocol() + "'");
+        }
+        return all;
+    }
+
+    /**
+     * The commands of a chain run one after the other, so that two quick updates of a bundle can't overtake each other. The transport has a
+     * separate chain, since the other commands may need it.
+     */
+    private enum Chain {
+        MODULES,
+        TRANSPORT
+    }
+
+    private synchronized CompletableFuture<Boolean> then(Chain chain, Supplier<CompletableFuture<Boolean>> command) {
+        CompletableFuture<Boolean> next = last.getOrDefault(chain, CompletableFuture.completedFuture(true))
+                .handle((done, failure) -> true)
+                .thenCompose(before -> command.get())
+                .exceptionally(failure -> {
+                    LOG.error(
+                            "CONSORT-H606 group={} a module can't be replaced in place",
+                            host.asked().name(),
+                            failure);
+                    return false;
+                });
+        last.put(chain, next);
+        return next;
+    }
+
+    private CompletableFuture<Boolean> modelGoes(ModelFactory factory) {
+        Optional<ModelSlot> slot = models.slotOf(factory);
+        if (slot.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if (host.settings().replaceNanos() == 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        missing("model '" + slot.get().name() + "'");
+        CompletableFuture<Boolean> gone = new CompletableFuture<>();
+        if (!inMember((member, done) -> member.models().goes(slot.get(), done), gone)) {
+            slot.get().leave(ModelBundleUpdates.refusal(slot.get().name()));
+            gone.complete(true);
+        }
+        return gone.whenComplete((may, failure) -> {
+            if (failure != null || !may) {
+                found("model '" + slot.get().name() + "'");
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> modelComes(ModelFactory factory) {
+        Optional<ModelSlot> slot = models.slot(factory.name());
+        if (slot.isEmpty() || slot.get().model().isPresent()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if (!slot.get().suits(factory)) {
+            LOG.warn(
+                    "CONSORT-H607 group={} model={} its new version has an API of another type: this node leaves and joins again",
+                    host.asked().name(),
+                    factory.name());
+            return CompletableFuture.completedFuture(false);
+        }
+        Optional<String> clash = new ModuleVersion(factory.name(), factory.wire())
+                .clash("model", slot.get().wireVersion());
+        if (clash.isPresent()) {
+            LOG.error("CONSORT-H605 group={} {}", host.asked().name(), clash.get());
+            running.get()
+                    .ifPresent(member -> member.context()
+                            .execute(() ->
+                                    member.context().eject(member.context().self(), clash.get())));
+            return CompletableFuture.completedFuture(true);
+        }
+        slot.get().enter(factory);
+        CompletableFuture<Boolean> back = new CompletableFuture<>();
+        if (!inMember((member, done) -> member.models().comes(slot.get(), done), back)) {
+            back.complete(true);
+        }
+        return back.thenApply(serves -> {
+            slot.get().serve();
+            found("model '" + factory.name() + "'");
+            return serves;
+        });
+    }
+
+    private CompletableFuture<Boolean> protocolGoes(ProtocolFactory factory) {
+        String type = factory.type();
+        if (host.settings().replaceNanos() == 0) {
+            host.modules().giveUp(type);
+            return CompletableFuture.completedFuture(!type.equals(status.stack().protocol()));
+        }
+        String what = PROTOCOL + type + "'";
+        missing(what);
+        CompletableFuture<Boolean> gone = new CompletableFuture<>();
+        if (!inMember((member, done) -> member.protocol().goes(factory, done), gone)) {
+            gone.complete(true);
+        }
+        return gone.whenComplete((may, failure) -> {
+            if (failure != null || !may) {
+                found(what);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> protocolComes(ProtocolFactory factory) {
+        found(PROTOCOL + factory.type() + "'");
+        CompletableFuture<Boolean> back = new CompletableFuture<>();
+        if (!inMember((member, done) -> member.protocol().comes(factory, done), back)) {
+            back.complete(true);
+        }
+        return back;
+    }
+
+    /**
+     * A group may have several network paths over one transport, at different security levels: the one that it runs on, and those that it
+     * ran on before.
+     */
+    private CompletableFuture<Boolean> transportGoes(Transport transport) {
+        List<ReplaceableTransport> transports = host.modules().transportsOf(transport);
+        List<ReplaceableTransport> needed =
+                transports.stream().filter(this::isNeeded).toList();
+        if (!needed.isEmpty() && host.settings().replaceNanos() == 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<?>[] aside = transports.stream()
+                .filter(replaceableTransport -> !needed.contains(replaceableTransport))
+                .map(BundleUpdates::aside)
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(aside).thenCombine(leave(needed), (done, may) -> may);
+    }
+
+    private CompletableFuture<Boolean> leave(List<ReplaceableTransport> needed) {
+        if (needed.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        needed.forEach(ReplaceableTransport::leave);
+        missing(TRANSPORT);
+        CompletableFuture<Boolean> gone = new CompletableFuture<>();
+        List<ReplaceableChannel> channels = needed.stream()
+                .flatMap(transport -> transport.channel().stream())
+                .toList();
+        if (channels.isEmpty() || !inMember((member, done) -> member.transport().goes(channels, done), gone)) {
+            gone.complete(true);
+        }
+        return gone;
+    }
+
+    private boolean isAway(String transport) {
+        return host.modules().hasTransport(transport)
+                && host.modules().transport(transport).isAway();
+    }
+
+    /** Whether the group runs on a transport, or its member still runs on that transport's thread. */
+    private boolean isNeeded(ReplaceableTransport transport) {
+        boolean isInUse = transport
+                .channel()
+                .filter(channel -> running.get()
+                        .filter(member -> member.context().executor().isOn(channel))
+                        .isPresent())
+                .isPresent();
+        return isInUse || host.modules().transport(status.transport()) == transport;
+    }
+
+    /** Removes a transport on which other nodes may only look for the group. Its links break, and are restored with the next version. */
+    private static CompletableFuture<Void> aside(ReplaceableTransport transport) {
+        transport.leave();
+        return transport
+                .channel()
+                .map(ReplaceableChannel::freezeSoon)
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Boolean> transportComes(Transport transport) {
+        List<ReplaceableTransport> transports = host.modules().transportsFor(transport);
+        if (transports.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        ReplaceableTransport any = transports.get(0);
+        if (!any.suits(transport)) {
+            LOG.warn(
+                    "CONSORT-H608 group={} transport={} has another address now, {} and not {}: this node leaves and joins again",
+                    host.asked().name(),
+                    any.type(),
+                    transport.address(),
+                    any.address());
+            return CompletableFuture.completedFuture(false);
+        }
+        found(TRANSPORT);
+        transports.forEach(replaceableTransport -> replaceableTransport.enter(transport));
+        CompletableFuture<Boolean> back = new CompletableFuture<>();
+        BiConsumer<Running, CompletableFuture<Boolean>> goOn = (member, done) -> {
+            member.transport().back();
+            done.complete(true);
+        };
+        if (!inMember(goOn, back)) {
+            back.complete(true);
+        }
+        return back;
+    }
+
+    /**
+     * Queues a command for the current member's thread. Returns false if there is no member. {@code done} completes with true if the member
+     * ends first.
+     */
+    private boolean inMember(BiConsumer<Running, CompletableFuture<Boolean>> command, CompletableFuture<Boolean> done) {
+        Optional<Running> member = running.get();
+        member.ifPresent(present -> {
+            present.context().execute(() -> command.accept(present, done));
+            var unused = present.context().over().thenRun(() -> done.complete(true));
+        });
+        return member.isPresent();
+    }
+
+    private synchronized void missing(String what) {
+        long limit = host.settings().replaceNanos();
+        LOG.info("group={} {} is being replaced", host.asked().name(), what);
+        limits.put(what, host.environment().after(limit, () -> tooLong(what, limit)));
+    }
+
+    private synchronized void found(String what) {
+        Registration limit = limits.remove(what);
+        if (limit != null) {
+            limit.close();
+        } else {
+            // It was missing for too long, which was reported, and this member stayed since no other had the state. So
+            // report the state again.
+            running.get().ifPresent(member -> member.context().execute(() -> tellAgain(member)));
+        }
+    }
+
+    private static void tellAgain(Running member) {
+        if (member.context().phase() == Phase.MEMBER) {
+            member.context().statusChanged();
+        }
+    }
+
+    private void tooLong(String what, long limit) {
+        synchronized (this) {
+            if (limits.remove(what) == null) {
+                return;
+            }
+        }
+        if (what.startsWith(PROTOCOL)) {
+            host.modules().giveUp(what.substring(PROTOCOL.length(), what.length() - 1));
+        }
+        String why = what + " has been away for more than replace.limit.ms=" + limit / 1_000_000
+                + ": its bundle was stopped, or its new version does not start; see the log";
+        Optional<Running> member = running.get();
+        if (member.isPresent() && what.equals(TRANSPORT)) {
+            // The group is paused: it has no thread that could do this.
+            if (member.get()
+                    .context()
+                    .executor()
+                    .channel()
+                    .filter(ReplaceableChannel::seize)
+                    .isPresent()) {
+                member.get().context().finish(End.RENEWED, why);
+            }
+        } else {
+            member.ifPresent(present -> present.context().execute(() -> leave(present, why)));
+        }
+    }
+
+    private static void leave(Running member, String why) {
+        if (member.protocol().absent().isPresent()) {
+            member.membership().endUnlessAlone(why);
+        } else if (member.state().missingModel().isPresent()) {
+            member.context().eject(member.context().self(), why);
+        }
+    }
+}

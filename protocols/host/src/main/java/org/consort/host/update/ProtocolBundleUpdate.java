@@ -1,0 +1,192 @@
+package org.consort.host.update;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
+import org.consort.StackChangeResult;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.epochs.Epochs;
+import org.consort.host.membership.Membership;
+import org.consort.host.modules.ProtocolStandIn;
+import org.consort.host.stack.StackChange;
+import org.consort.host.state.GroupState;
+import org.consort.host.wire.ModuleVersion;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Updates the protocol's machine while the member runs. The group begins another epoch with the same stack, and this member's machine for
+ * it is created when the next version is available. The old version's machine stays until every member has ended its epoch, so it holds
+ * everything that it has acknowledged for as long as any member may ask for it. Group's thread.
+ */
+public final class ProtocolBundleUpdate implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProtocolBundleUpdate.class);
+    private static final long AGAIN_NANOS = 50_000_000L;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final Epochs epochs;
+    private final StackChange stackChange;
+    private final TransportBundleUpdate transportUpdate;
+    private final Map<ProtocolFactory, CompletableFuture<Boolean>> going = new LinkedHashMap<>();
+    private boolean asking;
+    private long askAgainNanos;
+
+    public ProtocolBundleUpdate(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            Epochs epochs,
+            StackChange stackChange,
+            TransportBundleUpdate transportUpdate) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.epochs = epochs;
+        this.stackChange = stackChange;
+        this.transportUpdate = transportUpdate;
+    }
+
+    /**
+     * This version of a protocol is about to be removed.
+     *
+     * @param gone completes with true when no machine of it is left; with false if that is impossible
+     */
+    void goes(ProtocolFactory factory, CompletableFuture<Boolean> gone) {
+        if (context.phase() != Phase.MEMBER) {
+            context.finish(End.RENEWED, "protocol '" + factory.type() + "' is being replaced here");
+            return;
+        }
+        going.put(factory, gone);
+        if (!epochs.isRunning(factory) && epochs.uses(factory)) {
+            // It was prepared for the next epoch, and is created again later.
+            epochs.dropPrepared();
+        }
+        if (epochs.uses(factory)) {
+            transportUpdate.announcePause(context.settings().replaceNanos());
+        }
+        tick(context.now());
+        context.environment()
+                .after(context.settings().replaceNanos() / 2, () -> context.execute(() -> giveUp(factory)));
+    }
+
+    /** Called at every tick, and when something may have changed. */
+    public void tick(long nowNanos) {
+        if (going.isEmpty() || context.phase() != Phase.MEMBER) {
+            return;
+        }
+        going.entrySet().removeIf(each -> {
+            boolean unused = !epochs.uses(each.getKey());
+            if (unused) {
+                each.getValue().complete(true);
+            }
+            return unused;
+        });
+        boolean runs = going.keySet().stream().anyMatch(epochs::isRunning);
+        if (runs && !asking && !epochs.isEnding() && nowNanos >= askAgainNanos) {
+            ask();
+        }
+    }
+
+    /** Proposes that the group continues in another epoch with the same stack. */
+    private void ask() {
+        asking = true;
+        CompletableFuture<Outcome<StackChangeResult>> outcome = new CompletableFuture<>();
+        stackChange.restart(outcome);
+        var unused = outcome.thenAccept(decided -> context.execute(() -> {
+            asking = false;
+            askAgainNanos = context.now() + AGAIN_NANOS;
+            if (!(decided instanceof Outcome.Done)) {
+                LOG.info("group={} no epoch for another version of the protocol yet: {}", context.name(), decided);
+            }
+        }));
+    }
+
+    private void giveUp(ProtocolFactory factory) {
+        CompletableFuture<Boolean> gone = going.remove(factory);
+        if (gone != null) {
+            LOG.warn(
+                    "CONSORT-H604 group={} protocol={} can't be replaced in place: the group orders no other epoch, or a member does not end this one",
+                    context.name(),
+                    factory.type());
+            transportUpdate.announcePause(0);
+            gone.complete(false);
+        }
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        began();
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        began();
+    }
+
+    /** Called when an epoch has begun. If a stand-in has begun it in place of the protocol, reports that. */
+    private void began() {
+        absent().ifPresent(type -> {
+            state.replaces(type);
+            if (context.modules().isGivenUp(type)) {
+                context.execute(() ->
+                        membership.endUnlessAlone("protocol '" + type + "' was removed here after the vote for it"));
+            }
+        });
+    }
+
+    /**
+     * The type of the protocol that a stand-in replaces now: at a member, or at a joiner, which would come into the group with the
+     * stand-in.
+     */
+    Optional<String> absent() {
+        ProtocolFactory runsOn = state.stack().factory();
+        return runsOn instanceof ProtocolStandIn ? Optional.of(runsOn.type()) : Optional.empty();
+    }
+
+    /**
+     * Another version was added.
+     *
+     * @param back completes with true when it works, or is not needed
+     */
+    void comes(ProtocolFactory factory, CompletableFuture<Boolean> back) {
+        epochs.dropStandIn();
+        if (context.phase() == Phase.OVER
+                || absent().filter(factory.type()::equals).isEmpty()) {
+            back.complete(true);
+            return;
+        }
+        Optional<String> clash = new ModuleVersion(factory.type(), factory.wire())
+                .clash("protocol", state.stack().factory().wire());
+        if (clash.isPresent()) {
+            LOG.error("CONSORT-H605 group={} {}", context.name(), clash.get());
+            back.complete(true);
+            membership.endUnlessAlone(clash.get());
+            return;
+        }
+        try {
+            membership.replaceProtocol(context.now());
+            transportUpdate.announcePause(0);
+            back.complete(true);
+        } catch (IllegalArgumentException e) {
+            back.complete(true);
+            membership.endUnlessAlone("the next version of protocol '" + factory.type()
+                    + "' refuses the group's settings: " + e.getMessage());
+        }
+    }
+
+    /** The member has ended, and with it all machines. */
+    public void close() {
+        going.values().forEach(gone -> gone.complete(true));
+        going.clear();
+    }
+}

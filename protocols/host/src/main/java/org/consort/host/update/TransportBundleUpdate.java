@@ -1,0 +1,192 @@
+package org.consort.host.update;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.membership.Membership;
+import org.consort.host.network.ReplaceableChannel;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.peers.Suspicions;
+import org.consort.host.state.GroupState;
+import org.consort.host.wire.FrameKind;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Updates the transport while the member runs. The port is closed only when every node that could take that for a crash has acknowledged
+ * that it won't. If one does not, this member ends instead, and then the closed port tells the truth. Group's thread.
+ */
+public final class TransportBundleUpdate {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransportBundleUpdate.class);
+    private static final long TIMEOUT_NANOS = 5_000_000_000L;
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final Membership membership;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final Suspicions suspicions;
+    private final Set<MemberId> heard = new HashSet<>();
+    private Optional<CompletableFuture<Boolean>> going = Optional.empty();
+    private List<ReplaceableChannel> channels = List.of();
+    private boolean wasAway;
+    private long token;
+
+    public TransportBundleUpdate(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            Peers peers,
+            FrameSender sender,
+            Suspicions suspicions) {
+        this.context = context;
+        this.state = state;
+        this.membership = membership;
+        this.peers = peers;
+        this.sender = sender;
+        this.suspicions = suspicions;
+    }
+
+    /**
+     * The transport is about to be removed.
+     *
+     * @param over the channels that the group runs on, or this member runs on
+     * @param gone completes with true when nothing of this member uses it any more
+     */
+    void goes(List<ReplaceableChannel> over, CompletableFuture<Boolean> gone) {
+        if (context.phase() != Phase.MEMBER) {
+            context.finish(End.RENEWED, "its transport is being replaced");
+            return;
+        }
+        going = Optional.of(gone);
+        channels = over;
+        heard.clear();
+        token++;
+        long timeout = Math.min(TIMEOUT_NANOS, context.settings().replaceNanos() / 2);
+        long its = token;
+        context.environment().after(timeout, () -> context.execute(() -> giveUp(its)));
+        tick();
+    }
+
+    /**
+     * Called at every tick. Repeats the announcement to nodes that have not acknowledged it, since it may be lost. Checks again who is
+     * missing, since some of them may have died.
+     */
+    public void tick() {
+        if (going.isPresent()) {
+            tell(context.now());
+            // Not from within a duty cycle, which would continue with parts that are paused then.
+            context.execute(this::look);
+        }
+    }
+
+    private void tell(long now) {
+        for (Peer peer : peers.all()) {
+            if (concerns(peer) && peer.outUp) {
+                ByteWriter body = new ByteWriter()
+                        .putLong(token)
+                        .putLong(context.settings().replaceNanos());
+                sender.send(peer.id, FrameKind.AWAY, body, now);
+            }
+        }
+    }
+
+    /** A node no longer takes a closed port here for a crash, until it is told that this member is back. */
+    public void acknowledged(MemberId by, long its) {
+        if (going.isPresent() && its == token) {
+            heard.add(by);
+            look();
+        }
+    }
+
+    /**
+     * Whether a node knows this member, may be alive, and has not acknowledged yet. It is in the view, was in an earlier one, or is linked
+     * for another reason.
+     */
+    private boolean concerns(Peer peer) {
+        boolean linked = peer.outUp || peer.inUp;
+        return !peer.isGone() && !heard.contains(peer.id) && (peer.member || peer.departed || linked);
+    }
+
+    private void look() {
+        boolean alone = state.view().size() == 1;
+        if (going.isPresent() && (alone || peers.all().stream().noneMatch(this::concerns))) {
+            freeze(going.get());
+        }
+    }
+
+    private void freeze(CompletableFuture<Boolean> gone) {
+        going = Optional.empty();
+        wasAway = true;
+        LOG.info("group={} member={} is paused while its transport is replaced", context.name(), context.self());
+        context.status().state(Group.State.BLOCKED, "the transport is being replaced at this node");
+        CompletableFuture<?>[] elsewhere = channels.stream()
+                .filter(channel -> !context.executor().isOn(channel))
+                .map(ReplaceableChannel::freezeSoon)
+                .toArray(CompletableFuture[]::new);
+        // Last: from then on, nothing of this member runs.
+        channels.stream().filter(context.executor()::isOn).forEach(ReplaceableChannel::freeze);
+        var unused = CompletableFuture.allOf(elsewhere).thenRun(() -> gone.complete(true));
+    }
+
+    /** The timeout of one update has passed. The current update may be a later one. */
+    private void giveUp(long its) {
+        if (going.isPresent() && its == token) {
+            String silent = peers.all().stream()
+                    .filter(this::concerns)
+                    .map(peer -> peer.id.toString())
+                    .toList()
+                    .toString();
+            membership.endUnlessAlone("its transport is being replaced, and " + silent
+                    + " did not acknowledge that a closed port proves nothing");
+        }
+    }
+
+    /** Announces to the members that this one will be silent on purpose, for at most {@code mostNanos}. */
+    public void announcePause(long mostNanos) {
+        // During an update of the transport, the others already expect this member to be away for longer.
+        if (going.isEmpty()) {
+            sender.toMembers(FrameKind.PAUSE, new ByteWriter().putLong(mostNanos), context.now());
+        }
+    }
+
+    /** Another node announces that it closes its port for an update, or that it is back. */
+    public void announced(Peer from, ByteReader in, long nowNanos) {
+        long its = in.getLong();
+        long most = in.getLong();
+        in.atEnd();
+        from.away = most > 0;
+        suspicions.pauseAnnounced(from, most, nowNanos);
+        sender.send(from.id, FrameKind.AWAY_HEARD, new ByteWriter().putLong(its), nowNanos);
+    }
+
+    /** The next transport is available, and the group's thread runs again. */
+    void back() {
+        context.statusChanged();
+    }
+
+    /** A link is up. A node that was told that this member is away is told that it is back. */
+    public void linked(MemberId peer) {
+        if (wasAway && going.isEmpty()) {
+            sender.send(peer, FrameKind.AWAY, new ByteWriter().putLong(token).putLong(0), context.now());
+        }
+    }
+
+    /** The member has ended. */
+    public void close() {
+        going.ifPresent(gone -> gone.complete(true));
+        going = Optional.empty();
+    }
+}
