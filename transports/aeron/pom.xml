@@ -113,7 +113,7 @@
         <artifactId>bnd-maven-plugin</artifactId>
         <configuration>
           <bnd><![CDATA[
--conditionalpackage: org.consort.links
+-conditionalpackage: org.consort.links.*
 ]]></bnd>
         </configuration>
       </plugin>

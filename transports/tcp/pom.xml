@@ -112,7 +112,7 @@
         <artifactId>bnd-maven-plugin</artifactId>
         <configuration>
           <bnd><![CDATA[
--conditionalpackage: org.consort.links
+-conditionalpackage: org.consort.links.*
 ]]></bnd>
         </configuration>
       </plugin>

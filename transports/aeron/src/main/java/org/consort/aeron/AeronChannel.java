@@ -1,16 +1,19 @@
 package org.consort.aeron;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.links.CrashReport;
 import org.consort.links.DialAttempt;
-import org.consort.links.DialerProof;
 import org.consort.links.GroupChannel;
 import org.consort.links.Rejection;
+import org.consort.links.handshake.CrashReportCodec;
+import org.consort.links.handshake.HandshakeRequest;
+import org.consort.links.handshake.HandshakeResponse;
+import org.consort.links.handshake.OutboundHandshake;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 
@@ -53,20 +56,22 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
 
     @Override
     protected DialAttempt dial(String to, Optional<MemberId> expected, DialAttempt.Outcome outcome) {
-        int termBytes = expected.isEmpty() ? 0 : context.settings().media().termBytes();
+        List<Integer> termBytes = expected.isEmpty()
+                ? List.of()
+                : List.of(context.settings().media().termBytes());
         HandshakeRequest request =
-                new HandshakeRequest(termBytes, request().group(), request().self(), at.address(), expected);
-        return new OutboundHandshake(
+                new HandshakeRequest(request().group(), request().self(), at.address(), expected, termBytes);
+        return new AeronOutboundHandshake(
                 context,
                 loop,
-                new OutboundHandshake.Target(
-                        request, to, new DialerProof(request().guard()), outgoing),
+                new OutboundHandshake.Target(to, request, request().guard()),
+                outgoing,
                 outcome);
     }
 
     @Override
-    protected byte[] frameReport(ByteBuffer body) {
-        return HandshakeFraming.encode(WireFormat.HELLO_MAGIC, body).array();
+    protected byte[] frameReport(CrashReport report) {
+        return context.framing().request(CrashReportCodec.encode(report));
     }
 
     @Override
@@ -81,11 +86,11 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
     }
 
     /** Passes on a checked request for a link. Callable from any thread. */
-    void awaits(InboundHandshake.CheckedRequest checkedRequest) {
+    void awaits(AeronInboundHandshake.CheckedRequest checkedRequest) {
         loop.execute(() -> admit(checkedRequest));
     }
 
-    private void admit(InboundHandshake.CheckedRequest checkedRequest) {
+    private void admit(AeronInboundHandshake.CheckedRequest checkedRequest) {
         ControlConnection control = checkedRequest.control();
         if (isClosed() || incoming.size() >= context.settings().links().linksLimit()) {
             context.counters().overLimit.increment();

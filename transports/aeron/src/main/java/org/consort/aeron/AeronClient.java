@@ -130,7 +130,7 @@ final class AeronClient {
      *
      * @throws AeronException if the driver is not running
      */
-    long receive(HandshakeResponse.DataStream stream) {
+    long receive(DataStream stream) {
         return live().asyncAddSubscription(receiving(stream.sessionId()), stream.streamId());
     }
 
@@ -139,7 +139,7 @@ final class AeronClient {
      *
      * @throws AeronException if the driver is not running
      */
-    long send(HandshakeResponse.DataStream stream, Endpoint to, int termBytes, int mtuBytes) {
+    long send(DataStream stream, Endpoint to, int termBytes, int mtuBytes) {
         return live().asyncAddExclusivePublication(
                         "aeron:udp?endpoint=" + to + "|session-id=" + stream.sessionId() + "|term-length=" + termBytes
                                 + "|mtu=" + mtuBytes + "|linger=0",

@@ -15,6 +15,7 @@ import org.consort.MemberId;
 import org.consort.links.InboundLink;
 import org.consort.links.NetworkErrors;
 import org.consort.links.Rejection;
+import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.transport.ChannelHandler.Refusal;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.LinkAuthenticator;
@@ -57,14 +58,14 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
 
     private final MemberId from;
     private final ControlConnection control;
-    private final InboundHandshake.CheckedRequest checkedRequest;
+    private final AeronInboundHandshake.CheckedRequest checkedRequest;
     private final TransportContext context;
     private final AeronLinkEventLoop loop;
     private final Owner owner;
     private final ChannelRequest request;
     private final ReceiveBuffer receiveBuffer;
     private final FragmentHandler append = this::append;
-    private final HandshakeResponse.DataStream stream;
+    private final DataStream stream;
     private State state = State.OPENING;
     private long registration;
     private @Nullable Subscription subscription;
@@ -79,7 +80,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     private long reads;
     private Runnable whenGone = () -> {};
 
-    AeronInboundLink(InboundHandshake.CheckedRequest checkedRequest, End end, Owner owner) {
+    AeronInboundLink(AeronInboundHandshake.CheckedRequest checkedRequest, End end, Owner owner) {
         this.checkedRequest = checkedRequest;
         this.from = checkedRequest.request().from();
         this.control = checkedRequest.control();
@@ -89,7 +90,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         this.owner = owner;
         this.receiveBuffer = new ReceiveBuffer(context.buffers());
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        this.stream = new HandshakeResponse.DataStream(
+        this.stream = new DataStream(
                 end.dataPort(), random.nextInt(2, Integer.MAX_VALUE), random.nextInt(2, Integer.MAX_VALUE));
     }
 
@@ -125,8 +126,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     /** Opens the data stream, or refuses the link. */
     void begin() {
         deadlineNanos = System.nanoTime() + context.handshakeNanos();
-        Optional<String> lacking =
-                context.driver().lacks(1, checkedRequest.request().termBytes());
+        Optional<String> lacking = context.driver().lacks(1, checkedRequest.termBytes());
         if (lacking.isPresent()) {
             refuse("there is no room for another link: " + lacking.get());
             return;
@@ -203,7 +203,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
                 if (subscription != null) {
                     state = State.WAITING;
                     deadlineNanos = nowNanos + STEPS_OF_DIALLER * context.handshakeNanos();
-                    checkedRequest.answer(HandshakeResponse.accepted(request.self(), stream));
+                    checkedRequest.answer(HandshakeResponse.accepted(request.self(), stream.extension()));
                 }
             }
         } catch (AeronException e) {

@@ -38,7 +38,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     record LinkContext(
             TransportContext context,
             AeronLinkEventLoop loop,
-            HandshakeResponse.DataStream stream,
+            DataStream stream,
             Optional<LinkAuthenticator.Dialled> exchange) {}
 
     private final ControlConnection control;

@@ -10,6 +10,8 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
 import org.consort.links.NetworkErrors;
+import org.consort.links.handshake.CrashReportCodec;
+import org.consort.links.handshake.HandshakeFraming;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +38,10 @@ final class ControlConnection {
     }
 
     private final SocketChannel socket;
-    private final ByteBuffer in =
-            ByteBuffer.allocate(HandshakeFraming.BYTES_LIMIT).order(ByteOrder.LITTLE_ENDIAN);
+    /** Has room for the longest message, a crash report. */
+    private final ByteBuffer in = ByteBuffer.allocate(HandshakeFraming.HEADER_BYTES + CrashReportCodec.BODY_LIMIT_BYTES)
+            .order(ByteOrder.LITTLE_ENDIAN);
+
     private final ByteBuffer word = ByteBuffer.allocate(1);
     private @Nullable Listener owner;
     private @Nullable SelectionKey key;
@@ -128,7 +132,11 @@ final class ControlConnection {
     }
 
     /** Sends a handshake message. Returns false if it could not be sent at once, which does not happen on an idle connection. */
-    boolean send(ByteBuffer message) {
+    boolean send(byte[] message) {
+        return write(ByteBuffer.wrap(message));
+    }
+
+    private boolean write(ByteBuffer message) {
         try {
             socket.write(message);
             return !message.hasRemaining();
@@ -141,7 +149,7 @@ final class ControlConnection {
     /** Sends a control byte. If there is no room for it, it is dropped: the peer then has enough control bytes left to read. */
     void send(byte one) {
         word.put(0, one).clear();
-        send(word);
+        write(word);
     }
 
     boolean isOpen() {

@@ -41,7 +41,7 @@ final class TcpListener implements Runnable {
     private final LinkSettings settings;
     private final ServerSocketChannel server;
     private final Selector selector;
-    private final List<InboundHandshake> handshakes = new ArrayList<>();
+    private final List<AeronInboundHandshake> handshakes = new ArrayList<>();
     private final Consumer<SelectionKey> ready = this::ready;
     private @Nullable Thread thread;
     private @Nullable TransportContext context;
@@ -121,13 +121,13 @@ final class TcpListener implements Runnable {
                         NetworkErrors.describe(e));
             }
         }
-        handshakes.forEach(InboundHandshake::leave);
+        handshakes.forEach(AeronInboundHandshake::close);
     }
 
     private void tend(TransportContext shared) {
         long now = System.nanoTime();
         for (int i = handshakes.size() - 1; i >= 0; i--) {
-            InboundHandshake handshake = handshakes.get(i);
+            AeronInboundHandshake handshake = handshakes.get(i);
             handshake.judge(now);
             if (handshake.isDone()) {
                 handshakes.remove(i);
@@ -157,10 +157,10 @@ final class TcpListener implements Runnable {
         String address = String.valueOf(socket.getRemoteAddress());
         if (handshakes.size() >= UNKNOWN_LIMIT) {
             // A member needs some milliseconds. If this refused new connections, silent ones could keep it out.
-            handshakes.stream().filter(each -> !each.isDone()).findFirst().ifPresent(InboundHandshake::makeRoom);
+            handshakes.stream().filter(each -> !each.isDone()).findFirst().ifPresent(AeronInboundHandshake::makeRoom);
         }
         ControlConnection control = new ControlConnection(socket);
-        InboundHandshake handshake = new InboundHandshake(control, shared, address);
+        AeronInboundHandshake handshake = new AeronInboundHandshake(control, shared, address);
         handshakes.add(handshake);
         control.attach(selector, handshake, SelectionKey.OP_READ);
     }

@@ -3,6 +3,8 @@ package org.consort.aeron;
 import org.consort.links.ChannelRegistry;
 import org.consort.links.RateLimitedLog;
 import org.consort.links.Resolver;
+import org.consort.links.handshake.HandshakeContext;
+import org.consort.links.handshake.HandshakeFraming;
 
 /** What all parts of one transport share. */
 record TransportContext(
@@ -12,7 +14,18 @@ record TransportContext(
         AeronCounters counters,
         ChannelRegistry<AeronChannel> channels,
         Resolver resolver,
-        RateLimitedLog clientWarnings) {
+        RateLimitedLog clientWarnings)
+        implements HandshakeContext<AeronChannel> {
+
+    @Override
+    public HandshakeFraming framing() {
+        return WireFormat.HANDSHAKE;
+    }
+
+    @Override
+    public int handshakeMillis() {
+        return settings.links().handshakeMillis();
+    }
 
     /** How long an event loop polls without any work before it sleeps. */
     long awakeNanos() {

@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -24,6 +25,11 @@ import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.consort.MemberId;
 import org.consort.links.Endpoint;
+import org.consort.links.handshake.HandshakeFraming;
+import org.consort.links.handshake.HandshakePadding;
+import org.consort.links.handshake.HandshakeRequest;
+import org.consort.links.handshake.HandshakeResponse;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelRequest;
@@ -86,18 +92,18 @@ class AttackTest {
 
     private static byte[] hello(int termBytes) {
         HandshakeRequest request =
-                new HandshakeRequest(termBytes, "g", new MemberId("evil", 1), "127.0.0.1:1", Optional.of(B));
-        return HandshakeFraming.encode(WireFormat.HELLO_MAGIC, request.body()).array();
+                new HandshakeRequest("g", new MemberId("evil", 1), "127.0.0.1:1", Optional.of(B), List.of(termBytes));
+        return WireFormat.HANDSHAKE.request(request.encode().toBytes());
     }
 
     private static HandshakeResponse response(Socket socket) throws Exception {
-        byte[] header = socket.getInputStream().readNBytes(WireFormat.HEADER_BYTES);
+        byte[] header = socket.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES);
         int body = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getShort(6);
-        ByteBuffer all = ByteBuffer.allocate(WireFormat.HEADER_BYTES + body).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer all =
+                ByteBuffer.allocate(HandshakeFraming.HEADER_BYTES + body).order(ByteOrder.LITTLE_ENDIAN);
         all.put(header).put(socket.getInputStream().readNBytes(body)).flip();
-        return HandshakeResponse.decode(HandshakeFraming.decode(WireFormat.ANSWER_MAGIC, WireFormat.PROOF_LIMIT, all)
-                .orElseThrow()
-                .body());
+        return HandshakeResponse.decode(
+                WireFormat.HANDSHAKE.nextResponse(all).orElseThrow().body());
     }
 
     /** True once the other side has closed. */
@@ -122,6 +128,26 @@ class AttackTest {
             }
         }
         Nodes.until("all are counted", () -> Nodes.counter(victim, "handshakes.bad") == 100);
+    }
+
+    @Test
+    void padding_is_accepted_once_before_a_request() throws Exception {
+        byte[] padding = WireFormat.HANDSHAKE.request(HandshakePadding.of(9001));
+        try (Socket socket = dial()) {
+            socket.getOutputStream()
+                    .write(new ByteWriter().putRaw(padding).putRaw(hello(TERM)).toBytes());
+            assertEquals(Optional.empty(), response(socket).refusal());
+        }
+        try (Socket socket = dial()) {
+            socket.getOutputStream()
+                    .write(new ByteWriter()
+                            .putRaw(padding)
+                            .putRaw(padding)
+                            .putRaw(hello(TERM))
+                            .toBytes());
+            assertTrue(closed(socket));
+        }
+        Nodes.until("it is counted", () -> Nodes.counter(victim, "handshakes.bad") == 1);
     }
 
     @Test
@@ -168,7 +194,7 @@ class AttackTest {
         try (Socket socket = dial();
                 DatagramSocket data = new DatagramSocket()) {
             socket.getOutputStream().write(hello(TERM));
-            HandshakeResponse.DataStream stream = response(socket).stream();
+            DataStream stream = DataStream.of(response(socket));
             long before = Long.parseLong(victim.statistics().get("driver.bytes"));
             for (int term : new int[] {1 << 30, 128 << 20, 1, -4}) {
                 data.send(setup(stream, term));
@@ -178,7 +204,7 @@ class AttackTest {
         }
     }
 
-    private DatagramPacket setup(HandshakeResponse.DataStream stream, int term) {
+    private DatagramPacket setup(DataStream stream, int term) {
         byte[] bytes = new byte[SetupFlyweight.HEADER_LENGTH];
         SetupFlyweight setup = new SetupFlyweight(new UnsafeBuffer(bytes));
         setup.version(HeaderFlyweight.CURRENT_VERSION)
@@ -207,7 +233,7 @@ class AttackTest {
             }
             long before = Long.parseLong(victim.statistics().get("driver.bytes"));
             for (int i = 0; i < 100; i++) {
-                data.send(setup(new HandshakeResponse.DataStream(0, random.nextInt(), random.nextInt()), TERM));
+                data.send(setup(new DataStream(0, random.nextInt(), random.nextInt()), TERM));
             }
             Nodes.until("some are counted", () -> Nodes.counter(victim, "packets.invalid") > 0);
             assertEquals(before, Long.parseLong(victim.statistics().get("driver.bytes")));
@@ -236,7 +262,7 @@ class AttackTest {
     private void speak(Aeron aeron, int word, int bytes) throws Exception {
         try (Socket socket = dial()) {
             socket.getOutputStream().write(hello(TERM));
-            HandshakeResponse.DataStream stream = response(socket).stream();
+            DataStream stream = DataStream.of(response(socket));
             String channel = "aeron:udp?endpoint=127.0.0.1:" + stream.port() + "|session-id=" + stream.sessionId()
                     + "|term-length=" + TERM + "|mtu=1408";
             try (ExclusivePublication publication = aeron.addExclusivePublication(channel, stream.streamId())) {

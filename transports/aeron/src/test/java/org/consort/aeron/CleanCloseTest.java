@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.MemberId;
 import org.consort.links.Endpoint;
+import org.consort.links.handshake.HandshakeFraming;
+import org.consort.links.handshake.HandshakeRequest;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -99,13 +101,16 @@ class CleanCloseTest {
         AeronTransport transport = Nodes.open(Map.of());
         transport.open(new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), Nodes.recorder());
         HandshakeRequest request = new HandshakeRequest(
-                1 << 20, "g", new MemberId("b", 1), "127.0.0.1:1", java.util.Optional.of(new MemberId("a", 1)));
+                "g",
+                new MemberId("b", 1),
+                "127.0.0.1:1",
+                java.util.Optional.of(new MemberId("a", 1)),
+                List.of(1 << 20));
         try (java.net.Socket dialler = new java.net.Socket(
                 "127.0.0.1", Endpoint.parse(transport.address()).orElseThrow().port())) {
             dialler.getOutputStream()
-                    .write(HandshakeFraming.encode(WireFormat.HELLO_MAGIC, request.body())
-                            .array());
-            byte[] header = dialler.getInputStream().readNBytes(WireFormat.HEADER_BYTES);
+                    .write(WireFormat.HANDSHAKE.request(request.encode().toBytes()));
+            byte[] header = dialler.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES);
             dialler.getInputStream().readNBytes(header[6] & 0xff);
             transport.close();
             assertEquals(WireFormat.CONTROL_GOODBYE, dialler.getInputStream().read());
@@ -118,12 +123,15 @@ class CleanCloseTest {
         RecordingHandler recorder = Nodes.recorder();
         transport.open(new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), recorder);
         HandshakeRequest request = new HandshakeRequest(
-                1 << 20, "g", new MemberId("mute", 1), "127.0.0.1:1", java.util.Optional.of(new MemberId("a", 1)));
+                "g",
+                new MemberId("mute", 1),
+                "127.0.0.1:1",
+                java.util.Optional.of(new MemberId("a", 1)),
+                List.of(1 << 20));
         try (java.net.Socket mute = new java.net.Socket(
                 "127.0.0.1", Endpoint.parse(transport.address()).orElseThrow().port())) {
             mute.getOutputStream()
-                    .write(HandshakeFraming.encode(WireFormat.HELLO_MAGIC, request.body())
-                            .array());
+                    .write(WireFormat.HANDSHAKE.request(request.encode().toBytes()));
             long start = System.nanoTime();
             transport.close();
             assertTrue(System.nanoTime() - start < 5_000_000_000L);

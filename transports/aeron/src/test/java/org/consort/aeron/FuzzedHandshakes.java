@@ -1,8 +1,11 @@
 package org.consort.aeron;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import org.consort.links.BadInputException;
+import org.consort.links.handshake.HandshakeFraming;
+import org.consort.links.handshake.HandshakeRequest;
+import org.consort.links.handshake.HandshakeResponse;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 
 /** Decodes any bytes as the first message of an unknown client, and as the response of an unknown node. */
 public final class FuzzedHandshakes {
@@ -11,44 +14,30 @@ public final class FuzzedHandshakes {
 
     /** Runs one input. */
     public static void fuzzerTestOneInput(byte[] bytes) {
-        tryAll(() -> {
-            ByteBuffer in = wrapped(bytes);
-            var whole = HandshakeFraming.decode(WireFormat.HELLO_MAGIC, WireFormat.BODY_LIMIT, in);
-            if (whole.isPresent()) {
-                HandshakeRequest.decode(whole.get().body());
-            }
-        });
-        tryAll(() -> {
-            ByteBuffer in = wrapped(bytes);
-            var whole = HandshakeFraming.decode(WireFormat.ANSWER_MAGIC, WireFormat.PROOF_LIMIT, in);
-            if (whole.isPresent()) {
-                HandshakeResponse.decode(whole.get().body());
-            }
-        });
-        tryAll(() -> same(HandshakeRequest.decode(wrapped(bytes))));
-        tryAll(() -> HandshakeResponse.decode(wrapped(bytes)));
+        tryAll(() -> WireFormat.HANDSHAKE
+                .nextRequest(ByteBuffer.wrap(bytes), HandshakeFraming.REQUEST_LIMIT_BYTES)
+                .ifPresent(message -> HandshakeRequest.decode(message.body())));
+        tryAll(() -> WireFormat.HANDSHAKE
+                .nextResponse(ByteBuffer.wrap(bytes))
+                .ifPresent(message -> HandshakeResponse.decode(message.body())));
+        tryAll(() -> same(HandshakeRequest.decode(ByteReader.of(bytes))));
+        tryAll(() -> HandshakeResponse.decode(ByteReader.of(bytes)));
+        tryAll(() -> DataStream.of(HandshakeResponse.decode(ByteReader.of(bytes))));
     }
 
-    private static void same(HandshakeRequest read) throws BadInputException {
-        HandshakeRequest again = HandshakeRequest.decode(read.body().flip());
+    private static void same(HandshakeRequest read) {
+        HandshakeRequest again =
+                HandshakeRequest.decode(ByteReader.of(read.encode().toBytes()));
         if (!again.equals(read)) {
             throw new IllegalStateException(read + " is written as " + again);
         }
     }
 
-    private static ByteBuffer wrapped(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private interface Attempt {
-        void run() throws BadInputException;
-    }
-
-    private static void tryAll(Attempt attempt) {
+    private static void tryAll(Runnable attempt) {
         try {
             attempt.run();
-        } catch (BadInputException expected) {
-            if (expected.why().isEmpty()) {
+        } catch (MalformedException expected) {
+            if (expected.getMessage().isEmpty()) {
                 throw new IllegalStateException("bad input without a reason", expected);
             }
         }

@@ -15,6 +15,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.AgentInvoker;
 import org.consort.MemberId;
+import org.consort.links.handshake.HandshakeFraming;
+import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.RecordingHandler;
@@ -112,13 +114,11 @@ class SlowMachineTest {
             String address = "127.0.0.1:" + there.getLocalPort();
             a.thread().execute(() -> a.greet(address));
             try (Socket asked = there.accept()) {
-                asked.getInputStream().readNBytes(WireFormat.HEADER_BYTES);
+                asked.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES);
                 a.thread().execute(() -> holds.set(true));
                 await(held);
                 asked.getOutputStream()
-                        .write(HandshakeResponse.accepted(B, HandshakeResponse.DataStream.NONE)
-                                .encode(Optional.empty())
-                                .array());
+                        .write(HandshakeResponse.accepted(B, List.of()).encode(WireFormat.HANDSHAKE, Optional.empty()));
                 letPass(500);
                 released.countDown();
                 Nodes.until("an outcome", () -> holding.events().size() > 1);

@@ -1,6 +1,5 @@
 package org.consort.links;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -88,10 +87,8 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     /**
      * Frames a crash report as the first message of a connection, and signs it if the transport has certificates.
      * Callable from any thread.
-     *
-     * @param report the body of the message, from the start of the buffer to its position
      */
-    protected abstract byte[] frameReport(ByteBuffer report);
+    protected abstract byte[] frameReport(CrashReport report);
 
     /** Runs first on the channel's thread, right before the handler's first call. */
     protected void beginning() {}
@@ -284,7 +281,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
             throw new IllegalArgumentException(
                     "a crash report of " + content.length + " bytes; at most " + reportLimitBytes());
         }
-        return Optional.of(frameReport(new CrashReport(request.group(), request.self(), content).body()));
+        return Optional.of(frameReport(new CrashReport(request.group(), request.self(), content)));
     }
 
     /** With a guard, the content includes a proof. */

@@ -1,8 +1,12 @@
 package org.consort.tcp;
 
-import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import java.util.Optional;
+import org.consort.links.Rejection;
+import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.transport.LinkAuthenticator;
 
 /**
@@ -17,13 +21,19 @@ record AcceptedConnection(
         TransportContext context,
         Optional<LinkAuthenticator.Accepted> exchange) {
 
-    /** The same connection, after the dialling node was authenticated. */
-    AcceptedConnection proven(LinkAuthenticator.Accepted by) {
-        return new AcceptedConnection(channel, buffer, context, Optional.of(by));
+    /** The same connection, after its handshake. */
+    AcceptedConnection with(Optional<LinkAuthenticator.Accepted> proven) {
+        return new AcceptedConnection(channel, buffer, context, proven);
     }
 
-    /** Encodes a response on this connection for the wire. */
-    ByteBuf encode(HandshakeResponse response) {
-        return response.encode(exchange);
+    /** Sends a response to the request. */
+    ChannelFuture respond(HandshakeResponse response) {
+        return channel.writeAndFlush(Unpooled.wrappedBuffer(response.encode(context.framing(), exchange)));
+    }
+
+    /** Sends a refusal and closes the connection. */
+    void refuse(Rejection why) {
+        context.counters().refusedHandshakes.increment();
+        respond(HandshakeResponse.refused(why)).addListener(ChannelFutureListener.CLOSE);
     }
 }

@@ -1,16 +1,17 @@
 package org.consort.tcp;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
-import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.links.CrashReport;
 import org.consort.links.DialAttempt;
-import org.consort.links.DialerProof;
 import org.consort.links.GroupChannel;
 import org.consort.links.Rejection;
+import org.consort.links.handshake.CrashReportCodec;
+import org.consort.links.handshake.HandshakeRequest;
+import org.consort.links.handshake.HandshakeResponse;
+import org.consort.links.handshake.OutboundHandshake;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 
@@ -53,34 +54,33 @@ final class TcpChannel extends GroupChannel {
 
     @Override
     protected DialAttempt dial(String to, Optional<MemberId> expected, DialAttempt.Outcome outcome) {
-        HandshakeRequest request = new HandshakeRequest(
-                expected.isEmpty(), request().group(), request().self(), address, expected);
-        return new OutboundHandshake(
+        HandshakeRequest request =
+                new HandshakeRequest(request().group(), request().self(), address, expected, List.of());
+        return new TcpOutboundHandshake(
                 context,
                 events,
-                new OutboundHandshake.Target(
-                        request, to, new DialerProof(request().guard())),
+                new OutboundHandshake.Target(to, request, request().guard()),
                 outcome);
     }
 
     @Override
-    protected byte[] frameReport(ByteBuffer body) {
-        ByteBuf plain = Unpooled.wrappedBuffer(body.flip());
-        ByteBuf report = context.tls()
-                .map(tls -> SignedCrashReport.sign(tls.identity(), plain))
-                .orElse(plain);
-        return ByteBufUtil.getBytes(HandshakeFraming.encode(WireFormat.HELLO_MAGIC, report));
+    protected byte[] frameReport(CrashReport report) {
+        byte[] plain = CrashReportCodec.encode(report);
+        return context.framing()
+                .request(context.tls()
+                        .map(tls -> SignedCrashReport.sign(tls.identity(), plain))
+                        .orElse(plain));
     }
 
     /** Adds a link that another member dialled. Its request has been checked, and its connection is on this event loop now. */
     void admit(AcceptedConnection accepted, HandshakeRequest request) {
         if (isClosed()) {
-            InboundHandshake.refuse(accepted, Rejection.late());
+            accepted.refuse(Rejection.late());
             return;
         }
         if (inboundLinks >= context.settings().links().linksLimit()) {
             context.counters().overLimit.increment();
-            InboundHandshake.refuse(accepted, Rejection.crowded(request().self()));
+            accepted.refuse(Rejection.crowded(request().self()));
             return;
         }
         if (!accepted.channel().isActive()) {
@@ -91,9 +91,7 @@ final class TcpChannel extends GroupChannel {
         TcpInboundLink link =
                 new TcpInboundLink(request.from(), accepted, request().frameLimitBytes(), this);
         accepted.channel().pipeline().addLast(link);
-        accepted.channel()
-                .writeAndFlush(
-                        accepted.encode(HandshakeResponse.accepted(request().self())));
+        accepted.respond(HandshakeResponse.accepted(request().self(), List.of()));
         stands(link);
         proveOlderIncarnations(request.from());
         accepted.channel().config().setAutoRead(true);

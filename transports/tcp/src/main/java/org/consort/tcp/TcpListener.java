@@ -75,9 +75,11 @@ final class TcpListener {
         unknown.add(child);
         ReceiveBuffer buffer = new ReceiveBuffer(context);
         child.config().setRecvByteBufAllocator(buffer);
-        InboundHandshake handshake = new InboundHandshake(
-                new AcceptedConnection(child, buffer, context, Optional.empty()), () -> unknown.remove(child));
-        child.pipeline().addLast(new TlsDetector(context), handshake);
+        AcceptedConnection accepted = new AcceptedConnection(child, buffer, context, Optional.empty());
+        child.pipeline()
+                .addLast(
+                        new TlsDetector(context),
+                        new TcpInboundHandshake(accepted).handler(() -> unknown.remove(child)));
     }
 
     void close() {

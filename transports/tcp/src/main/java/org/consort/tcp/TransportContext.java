@@ -6,6 +6,8 @@ import org.consort.links.ChannelRegistry;
 import org.consort.links.RateLimitedLog;
 import org.consort.links.Resolver;
 import org.consort.links.TransportCounters;
+import org.consort.links.handshake.HandshakeContext;
+import org.consort.links.handshake.HandshakeFraming;
 
 /**
  * What all parts of one transport share.
@@ -20,4 +22,16 @@ record TransportContext(
         ChannelRegistry<TcpChannel> channels,
         Resolver resolver,
         RateLimitedLog clientWarnings,
-        Optional<Tls> tls) {}
+        Optional<Tls> tls)
+        implements HandshakeContext<TcpChannel> {
+
+    @Override
+    public HandshakeFraming framing() {
+        return WireFormat.HANDSHAKE;
+    }
+
+    @Override
+    public int handshakeMillis() {
+        return settings.links().handshakeMillis();
+    }
+}

@@ -11,11 +11,16 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.consort.MemberId;
 import org.consort.links.Endpoint;
+import org.consort.links.handshake.HandshakeFraming;
+import org.consort.links.handshake.HandshakePadding;
+import org.consort.links.handshake.HandshakeRequest;
+import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler.Refusal;
@@ -74,11 +79,16 @@ class AttackTest {
     }
 
     private static ByteBuf wire(HandshakeRequest request) {
-        return HandshakeFraming.encode(WireFormat.HELLO_MAGIC, request.body());
+        return Unpooled.wrappedBuffer(
+                WireFormat.HANDSHAKE.request(request.encode().toBytes()));
+    }
+
+    private static ByteBuf padding(int mtu) {
+        return Unpooled.wrappedBuffer(WireFormat.HANDSHAKE.request(HandshakePadding.of(mtu)));
     }
 
     private static HandshakeRequest request(String group, MemberId from, MemberId to) {
-        return new HandshakeRequest(false, group, from, "127.0.0.1:1", Optional.of(to));
+        return new HandshakeRequest(group, from, "127.0.0.1:1", Optional.of(to), List.of());
     }
 
     /** A link that is up, controlled by an attacker. */
@@ -91,13 +101,12 @@ class AttackTest {
     }
 
     private static HandshakeResponse response(Socket socket) throws Exception {
-        ByteBuf bytes = Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(WireFormat.HEADER_BYTES));
+        ByteBuf bytes = Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES));
         int body = bytes.getUnsignedShortLE(6);
         ByteBuf all = Unpooled.wrappedBuffer(
                 bytes, Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(body)));
-        return HandshakeResponse.decode(HandshakeFraming.decode(WireFormat.ANSWER_MAGIC, WireFormat.PROOF_LIMIT, all)
-                .orElseThrow()
-                .body());
+        return HandshakeResponse.decode(
+                WireFormat.HANDSHAKE.nextResponse(all.nioBuffer()).orElseThrow().body());
     }
 
     /** True once the other side has closed. */
@@ -138,11 +147,11 @@ class AttackTest {
     void padding_is_accepted_once_before_a_request() throws Exception {
         ByteBuf request = wire(request("g", new MemberId("padded", 1), B));
         try (Socket socket = dial()) {
-            send(socket, Unpooled.copiedBuffer(HandshakePadding.of(9001), request));
+            send(socket, Unpooled.copiedBuffer(padding(9001), request));
             assertEquals(Optional.empty(), response(socket).refusal());
         }
         try (Socket socket = dial()) {
-            send(socket, Unpooled.copiedBuffer(HandshakePadding.of(100), HandshakePadding.of(100), request));
+            send(socket, Unpooled.copiedBuffer(padding(100), padding(100), request));
             assertTrue(closed(socket));
         }
         Nodes.until("it is counted", () -> Nodes.counter(victim, "handshakes.bad") == 1);
@@ -229,7 +238,7 @@ class AttackTest {
         ByteBuf hello = wire(request("g", new MemberId("newer", 1), B));
         ByteBuf more = Unpooled.wrappedBuffer(hello, Unpooled.wrappedBuffer(new byte[10]))
                 .copy();
-        more.setByte(5, 1).setShortLE(6, more.readableBytes() - WireFormat.HEADER_BYTES);
+        more.setByte(5, 1).setShortLE(6, more.readableBytes() - HandshakeFraming.HEADER_BYTES);
         try (Socket socket = dial()) {
             send(socket, more);
             assertEquals(Optional.empty(), response(socket).refusal());

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.consort.MemberId;
 import org.consort.certificates.Authority;
 import org.consort.links.Endpoint;
+import org.consort.links.handshake.HandshakeRequest;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -112,12 +113,11 @@ class CleanCloseTest {
         RecordingHandler recorder = Nodes.recorder();
         transport.open(new ChannelRequest("g", new MemberId("a", 1), 100_000, 50_000_000), recorder);
         HandshakeRequest request = new HandshakeRequest(
-                false, "g", new MemberId("mute", 1), "127.0.0.1:1", java.util.Optional.of(new MemberId("a", 1)));
+                "g", new MemberId("mute", 1), "127.0.0.1:1", java.util.Optional.of(new MemberId("a", 1)), List.of());
         try (java.net.Socket mute = new java.net.Socket(
                 "127.0.0.1", Endpoint.parse(transport.address()).orElseThrow().port())) {
             mute.getOutputStream()
-                    .write(io.netty.buffer.ByteBufUtil.getBytes(
-                            HandshakeFraming.encode(WireFormat.HELLO_MAGIC, request.body())));
+                    .write(WireFormat.HANDSHAKE.request(request.encode().toBytes()));
             recorder.until("inUp mute#1");
             long start = System.nanoTime();
             transport.close();

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,6 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.MemberId;
 import org.consort.links.Endpoint;
+import org.consort.links.handshake.HandshakeFraming;
+import org.consort.links.handshake.HandshakeResponse;
+import org.consort.links.handshake.MessageType;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler.Refusal;
@@ -104,7 +106,7 @@ class SecureLinkAttackTest {
     }
 
     private static byte[] message(Socket socket) throws IOException {
-        byte[] header = socket.getInputStream().readNBytes(WireFormat.HEADER_BYTES);
+        byte[] header = socket.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES);
         int length = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getShort(6);
         byte[] body = socket.getInputStream().readNBytes(length);
         return ByteBuffer.allocate(header.length + body.length)
@@ -124,9 +126,9 @@ class SecureLinkAttackTest {
                 .order(ByteOrder.LITTLE_ENDIAN);
         int start = 0;
         for (int i = 0; i < index; i++) {
-            start += WireFormat.HEADER_BYTES + all.getShort(start + 6);
+            start += HandshakeFraming.HEADER_BYTES + all.getShort(start + 6);
         }
-        byte[] message = new byte[WireFormat.HEADER_BYTES + all.getShort(start + 6)];
+        byte[] message = new byte[HandshakeFraming.HEADER_BYTES + all.getShort(start + 6)];
         all.get(start, message);
         return message;
     }
@@ -136,7 +138,7 @@ class SecureLinkAttackTest {
         Socket socket = dial();
         socket.getOutputStream().write(recorded(0));
         byte[] challenge = message(socket);
-        assertEquals(WireFormat.CHALLENGE, challenge[WireFormat.HEADER_BYTES]);
+        assertEquals((byte) MessageType.CHALLENGE, challenge[HandshakeFraming.HEADER_BYTES]);
         tellsNoName(challenge);
         return socket;
     }
@@ -190,8 +192,7 @@ class SecureLinkAttackTest {
     void a_stranger_in_the_name_of_a_member_does_not_replace_its_link() throws IOException {
         Channel a = encrypted();
         try (Socket socket = challenged()) {
-            byte[] proof = ByteBufUtil.getBytes(
-                    HandshakeFraming.encode(WireFormat.HELLO_MAGIC, WireFormat.PROOF, new byte[32]));
+            byte[] proof = WireFormat.HANDSHAKE.request(HandshakeFraming.body(MessageType.PROOF, new byte[32]));
             socket.getOutputStream().write(proof);
             tellsNoName(rest(socket));
         }
@@ -204,11 +205,10 @@ class SecureLinkAttackTest {
     @Test
     void proofs_of_wrong_lengths_are_closed_without_an_answer() throws IOException {
         Channel a = encrypted();
-        int[] lengths = {0xffff, 0x8000, WireFormat.PROOF_LIMIT + 1, 0};
+        int[] lengths = {0xffff, 0x8000, HandshakeFraming.PROOF_LIMIT_BYTES + 1, 0};
         for (int length : lengths) {
             try (Socket socket = challenged()) {
-                byte[] header = ByteBufUtil.getBytes(
-                        HandshakeFraming.encode(WireFormat.HELLO_MAGIC, io.netty.buffer.Unpooled.EMPTY_BUFFER));
+                byte[] header = WireFormat.HANDSHAKE.request(new byte[0]);
                 ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).putShort(6, (short) length);
                 socket.getOutputStream().write(header);
                 assertEquals(0, rest(socket).length, "length " + length);
@@ -269,8 +269,9 @@ class SecureLinkAttackTest {
                     a.thread().execute(() -> a.greet(address));
                     try (Socket accepted = liar.accept()) {
                         message(accepted);
-                        HandshakeResponse response = new HandshakeResponse(Optional.of(claimed), who, "so it is");
-                        accepted.getOutputStream().write(ByteBufUtil.getBytes(response.encode(Optional.empty())));
+                        HandshakeResponse response =
+                                new HandshakeResponse(Optional.of(claimed), who, "so it is", List.of());
+                        accepted.getOutputStream().write(response.encode(WireFormat.HANDSHAKE, Optional.empty()));
                         atA.until("refused " + address + " " + (who.isEmpty() ? "INCOMPATIBLE" : "DENIED"));
                     }
                 }

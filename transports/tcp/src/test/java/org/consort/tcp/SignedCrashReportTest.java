@@ -3,8 +3,6 @@ package org.consort.tcp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +14,7 @@ import java.util.Arrays;
 import java.util.Map;
 import org.consort.MemberId;
 import org.consort.certificates.Authority;
+import org.consort.links.handshake.HandshakeFraming;
 import org.consort.spi.transport.CertificateIdentity;
 import org.consort.spi.transport.Certificates;
 import org.consort.spi.transport.Channel;
@@ -68,9 +67,8 @@ class SignedCrashReportTest {
     private static byte[] signedWith(Authority by, Path keys) {
         CertificateIdentity identity = new CertificateIdentity(Certificates.read(keys, by.trusted(), by.password()));
         byte[] plain = report(Map.of(), CONTENT);
-        byte[] body = Arrays.copyOfRange(plain, WireFormat.HEADER_BYTES, plain.length);
-        return ByteBufUtil.getBytes(HandshakeFraming.encode(
-                WireFormat.HELLO_MAGIC, SignedCrashReport.sign(identity, Unpooled.wrappedBuffer(body))));
+        byte[] body = Arrays.copyOfRange(plain, HandshakeFraming.HEADER_BYTES, plain.length);
+        return WireFormat.HANDSHAKE.request(SignedCrashReport.sign(identity, body));
     }
 
     private void accepted(byte[] report) {
@@ -116,7 +114,7 @@ class SignedCrashReportTest {
     void a_report_in_which_a_byte_was_changed_does_not_arrive() {
         byte[] report = signedWith(authority, authority.member("a"));
         int reportEnd = report(Map.of(), CONTENT).length + 1 + Short.BYTES;
-        for (int i = WireFormat.HEADER_BYTES; i < reportEnd; i++) {
+        for (int i = HandshakeFraming.HEADER_BYTES; i < reportEnd; i++) {
             unanswered(report, i);
         }
         unanswered(report, report.length - 1);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -16,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
@@ -23,6 +23,8 @@ import javax.net.ssl.SSLSocket;
 import org.consort.MemberId;
 import org.consort.certificates.Authority;
 import org.consort.links.Endpoint;
+import org.consort.links.handshake.HandshakeRequest;
+import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelRequest;
@@ -147,8 +149,8 @@ class TlsAttackTest {
     }
 
     private static byte[] helloFrom(MemberId who) {
-        HandshakeRequest request = new HandshakeRequest(true, GROUP, who, "127.0.0.1:1", Optional.empty());
-        return ByteBufUtil.getBytes(HandshakeFraming.encode(WireFormat.HELLO_MAGIC, request.body()));
+        HandshakeRequest request = new HandshakeRequest(GROUP, who, "127.0.0.1:1", Optional.empty(), List.of());
+        return WireFormat.HANDSHAKE.request(request.encode().toBytes());
     }
 
     @Test
@@ -222,8 +224,7 @@ class TlsAttackTest {
             try (Socket accepted = liar.accept()) {
                 accepted.getInputStream().readNBytes(helloFrom(A).length);
                 accepted.getOutputStream()
-                        .write(ByteBufUtil.getBytes(
-                                HandshakeResponse.accepted(B).encode(Optional.empty())));
+                        .write(HandshakeResponse.accepted(B, List.of()).encode(WireFormat.HANDSHAKE, Optional.empty()));
                 atA.until("refused " + address + " DENIED");
             }
         }

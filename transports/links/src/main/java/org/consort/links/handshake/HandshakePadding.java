@@ -1,6 +1,5 @@
-package org.consort.tcp;
+package org.consort.links.handshake;
 
-import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -13,12 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * handshake. Otherwise each new link would carry a few heartbeats and stall at the first large frame, so its member would never stay suspected. IS-IS pads
  * its hello packets for the same reason (RFC 3719, section 6). Thread-safe.
  */
-final class HandshakePadding {
+public final class HandshakePadding {
 
     /** The longest body: a jumbo frame. */
     static final int BODY_LIMIT_BYTES = 9216;
 
-    private static final byte PURPOSE = 6;
     private static final int ETHERNET_MTU = 1500;
 
     /** By local address. Looking it up lists all interfaces. */
@@ -26,19 +24,16 @@ final class HandshakePadding {
 
     private HandshakePadding() {}
 
-    /** The message for a connection from this local address; none on the loopback. */
-    static Optional<ByteBuf> from(InetAddress local) {
-        return local.isLoopbackAddress() ? Optional.empty() : Optional.of(of(mtu(local)));
+    /** The body of the message for a connection from this local address; none on the loopback, or if the limit leaves no room. */
+    static Optional<byte[]> from(InetAddress local, int limitBytes) {
+        return local.isLoopbackAddress() || limitBytes < 1
+                ? Optional.empty()
+                : Optional.of(of(Math.min(limitBytes, mtu(local))));
     }
 
-    /** The message for this MTU. */
-    static ByteBuf of(int mtu) {
-        return HandshakeFraming.encode(WireFormat.HELLO_MAGIC, PURPOSE, new byte[Math.min(mtu, BODY_LIMIT_BYTES) - 1]);
-    }
-
-    /** Whether a body, or the beginning of one, is padding. */
-    static boolean is(ByteBuf body) {
-        return body.isReadable() && body.getByte(body.readerIndex()) == PURPOSE;
+    /** The body of the message for this MTU. */
+    public static byte[] of(int mtu) {
+        return HandshakeFraming.body(MessageType.PADDING, new byte[Math.min(mtu, BODY_LIMIT_BYTES) - 1]);
     }
 
     private static int mtu(InetAddress local) {

@@ -1,0 +1,41 @@
+package org.consort.links.handshake;
+
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.links.CrashReport;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.LinkAuthenticator;
+
+/** Encodes a {@link CrashReport}. It is sent in place of a request, by a process that is no node. */
+public final class CrashReportCodec {
+
+    /** The longest body. */
+    public static final int BODY_LIMIT_BYTES =
+            HandshakeFraming.REQUEST_LIMIT_BYTES + Channel.REPORT_LIMIT_BYTES + LinkAuthenticator.TOKEN_LIMIT;
+
+    private CrashReportCodec() {}
+
+    /** The body of the message. */
+    public static byte[] encode(CrashReport report) {
+        ByteWriter body = new ByteWriter().putByte(MessageType.CRASH_REPORT);
+        HandshakeFields.putText(body, report.group());
+        HandshakeFields.putMember(body, Optional.of(report.member()));
+        return body.putRaw(report.content()).toBytes();
+    }
+
+    /**
+     * Decodes a body.
+     *
+     * @throws MalformedException if it is invalid
+     */
+    public static CrashReport decode(ByteReader body) {
+        body.check(body.getByte() == MessageType.CRASH_REPORT, "a crash report of unknown type");
+        String group = HandshakeFields.text(body);
+        MemberId member =
+                HandshakeFields.member(body).orElseThrow(() -> new MalformedException("a crash report about nobody"));
+        return new CrashReport(group, member, HandshakeFields.rest(body));
+    }
+}

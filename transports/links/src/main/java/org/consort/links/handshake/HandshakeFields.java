@@ -1,0 +1,66 @@
+package org.consort.links.handshake;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+
+/** Reads and writes the fields that several messages have. The readers throw {@link MalformedException}. */
+final class HandshakeFields {
+
+    private static final int TEXT_LIMIT_BYTES = 512;
+    private static final int EXTENSION_LIMIT = 8;
+
+    private HandshakeFields() {}
+
+    /** Writes a text. A long one is cut off. */
+    static void putText(ByteWriter out, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        int length = Math.min(bytes.length, TEXT_LIMIT_BYTES);
+        out.putShort(length).putRaw(ByteBuffer.wrap(bytes, 0, length));
+    }
+
+    /** Reads a text. Characters that are not printable are replaced, since the text may be logged. */
+    static String text(ByteReader in) {
+        int length = in.getShort();
+        if (length > TEXT_LIMIT_BYTES) {
+            throw new MalformedException("a text of " + length + " bytes; at most " + TEXT_LIMIT_BYTES);
+        }
+        return new String(in.getRaw(length), StandardCharsets.UTF_8).replaceAll("\\p{C}", "?");
+    }
+
+    /** Writes a member, or that there is none. */
+    static void putMember(ByteWriter out, Optional<MemberId> member) {
+        putText(out, member.map(MemberId::name).orElse(""));
+        out.putLong(member.map(MemberId::incarnation).orElse(0L));
+    }
+
+    /** Reads a member; empty if there is none. */
+    static Optional<MemberId> member(ByteReader in) {
+        String name = text(in);
+        long incarnation = in.getLong();
+        try {
+            return name.isEmpty() ? Optional.empty() : Optional.of(new MemberId(name, incarnation));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException("a " + e.getMessage());
+        }
+    }
+
+    /** Writes the numbers that a transport adds to a message. */
+    static void putExtension(ByteWriter out, List<Integer> numbers) {
+        out.putList(numbers, ByteWriter::putInt);
+    }
+
+    static List<Integer> extension(ByteReader in) {
+        return List.copyOf(in.getList(EXTENSION_LIMIT, ByteReader::getInt));
+    }
+
+    /** A copy of the rest of a body, whose length the framing has bounded. */
+    static byte[] rest(ByteReader in) {
+        return in.getRaw(in.remaining());
+    }
+}

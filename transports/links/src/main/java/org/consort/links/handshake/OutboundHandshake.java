@@ -1,0 +1,230 @@
+package org.consort.links.handshake;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.consort.MemberId;
+import org.consort.links.DialAttempt;
+import org.consort.links.Endpoint;
+import org.consort.links.LinkEventLoop;
+import org.consort.links.Resolver;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.LinkAuthenticator;
+import org.consort.spi.transport.LinkAuthenticator.Denied;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt to reach the node at an address: connect, send the request and read the response, all within one timeout. Runs on the group's loop. */
+public abstract class OutboundHandshake implements DialAttempt {
+
+    /**
+     * What to dial.
+     *
+     * @param guard authenticates both ends; empty if the group has no security level
+     */
+    public record Target(String address, HandshakeRequest request, Optional<LinkAuthenticator> guard) {}
+
+    private final HandshakeContext<?> context;
+    private final HandshakeFraming framing;
+    private final LinkEventLoop loop;
+    private final String address;
+    private final HandshakeRequest request;
+    private final Optional<LinkAuthenticator.Dialled> exchange;
+    private final Outcome outcome;
+    private byte[] requestAsSent = new byte[0];
+    private LinkEventLoop.@Nullable ScheduledTask timer;
+    private boolean isPadded;
+    private boolean done;
+
+    /** Creates an attempt that is not started. */
+    protected OutboundHandshake(HandshakeContext<?> context, LinkEventLoop loop, Target target, Outcome outcome) {
+        this.context = context;
+        this.framing = context.framing();
+        this.loop = loop;
+        this.address = target.address();
+        this.request = target.request();
+        this.exchange = target.guard().map(LinkAuthenticator::dial);
+        this.outcome = outcome;
+    }
+
+    // ---- what the transport does
+
+    /** Starts to connect. The transport calls {@link #sendRequest} when it can send, or {@link #fail}. */
+    protected abstract void connect(InetSocketAddress to);
+
+    /** Sends a message. */
+    protected abstract void send(byte[] message);
+
+    /** Closes the connection, if there is one. */
+    protected abstract void close();
+
+    /**
+     * The transport's own check of a response.
+     *
+     * @throws Denied if the response is not from the member that it names
+     * @throws MalformedException if its extension is invalid
+     */
+    protected abstract void check(HandshakeResponse response) throws Denied;
+
+    /**
+     * Gives up the connection, which the other end has accepted.
+     *
+     * @param rest what was received after the response
+     */
+    protected abstract DialedConnection accepted(HandshakeResponse response, ByteBuffer rest);
+
+    // ---- the steps
+
+    @Override
+    public final void start() {
+        context.counters().dials.increment();
+        timer = loop.schedule(this::timedOut, TimeUnit.MILLISECONDS.toNanos(context.handshakeMillis()));
+        Optional<Endpoint> endpoint = Endpoint.parse(address).filter(e -> e.port() > 0);
+        if (endpoint.isEmpty()) {
+            fail(Refusal.NO_ADDRESS, "'" + address + "' is no address; it must be host:port or [IPv6]:port");
+            return;
+        }
+        context.resolver()
+                .resolve(endpoint.get(), loop, new Resolver.Answer(this::resolved, why -> fail(Refusal.SILENT, why)));
+    }
+
+    private void resolved(InetSocketAddress to) {
+        if (!done) {
+            connect(to);
+        }
+    }
+
+    /**
+     * Fails the attempt if the socket is connected to itself, and returns true then. TCP allows that if the local port happens to be the dialled one,
+     * which is possible only when nobody listens.
+     */
+    protected final boolean failsIfSelfConnected(SocketAddress local, SocketAddress remote) {
+        boolean isSelf = local.equals(remote);
+        if (isSelf) {
+            fail(Refusal.NOBODY, "nothing listens there");
+        }
+        return isSelf;
+    }
+
+    /**
+     * Sends the request. {@link HandshakePadding} precedes a request for a link.
+     *
+     * @param paddedLimitBytes padding and request together are no longer than this
+     */
+    protected final void sendRequest(SocketAddress local, int paddedLimitBytes) {
+        ByteWriter body = request.encode();
+        exchange.ifPresent(begun -> body.putRaw(begun.opening()));
+        requestAsSent = body.toBytes();
+        ByteWriter messages = new ByteWriter();
+        if (!request.isGreeting() && local instanceof InetSocketAddress socket) {
+            int room = paddedLimitBytes - requestAsSent.length - 2 * HandshakeFraming.HEADER_BYTES;
+            Optional<byte[]> padding = HandshakePadding.from(socket.getAddress(), room);
+            padding.ifPresent(zeros -> messages.putRaw(framing.request(zeros)));
+            isPadded = padding.isPresent();
+        }
+        send(messages.putRaw(framing.request(requestAsSent)).toBytes());
+    }
+
+    /** Consumes the next message in the buffer, if it is complete. The remaining bytes must be passed again, with those that follow. */
+    protected final void received(ByteBuffer in) {
+        try {
+            Optional<HandshakeFraming.Message> message = done ? Optional.empty() : framing.nextResponse(in);
+            if (message.isPresent()) {
+                read(message.get(), in);
+            }
+        } catch (MalformedException e) {
+            context.counters().badHandshakes.increment();
+            fail(Refusal.INCOMPATIBLE, "the answering node sent an invalid handshake: " + e.getMessage());
+        } catch (Denied e) {
+            context.counters().deniedHandshakes.increment();
+            fail(Refusal.DENIED, "the answering node could not be authenticated: " + e.getMessage());
+        }
+    }
+
+    private void read(HandshakeFraming.Message message, ByteBuffer rest) throws Denied {
+        if (message.major() != framing.major()) {
+            fail(
+                    Refusal.INCOMPATIBLE,
+                    "it speaks wire version " + message.version() + ", this node " + framing.version());
+        } else if (message.type() == MessageType.CHALLENGE) {
+            challenge(message.body());
+        } else {
+            response(message.body(), rest);
+        }
+    }
+
+    private void challenge(ByteReader body) throws Denied {
+        body.skip(1);
+        byte[] proof = exchange.orElseThrow(() -> new Denied("it protects the group, and this node does not"))
+                .proof(requestAsSent, HandshakeFields.rest(body));
+        send(framing.request(HandshakeFraming.body(MessageType.PROOF, proof)));
+    }
+
+    private void response(ByteReader body, ByteBuffer rest) throws Denied {
+        ByteReader start = body.copy();
+        HandshakeResponse response = HandshakeResponse.decode(body);
+        check(response);
+        Optional<MemberId> who = response.who();
+        // A response that names no member proves nothing either way.
+        if (exchange.isPresent() && who.isPresent()) {
+            byte[] fields = start.getRaw(body.position() - start.position());
+            exchange.get().confirmed(who.get(), fields, HandshakeFields.rest(body));
+        }
+        if (response.refusal().isPresent()) {
+            fail(response.refusal().get(), who, response.why());
+        } else if (who.isEmpty() || !request.expected().map(who.get()::equals).orElse(true)) {
+            fail(Refusal.OTHER_MEMBER, who, "it is another member than the one dialled");
+        } else {
+            end();
+            outcome.met(accepted(response, rest), who.get());
+        }
+    }
+
+    // ---- the end
+
+    /** The exchange that has authenticated both ends. It must be notified when the link is up. Empty if the group has no security level. */
+    protected final Optional<LinkAuthenticator.Dialled> exchange() {
+        return exchange;
+    }
+
+    /** True once the attempt has succeeded, has failed or was cancelled. */
+    protected final boolean isDone() {
+        return done;
+    }
+
+    private void timedOut() {
+        String hint = isPadded
+                ? " after it had connected: the node hangs, or the network drops large packets (check the MTU)"
+                : "";
+        fail(Refusal.SILENT, "no answer within " + context.handshakeMillis() + " ms" + hint);
+    }
+
+    /** Closes the connection and reports the failure, unless the attempt is done. */
+    protected final void fail(Refusal refusal, String why) {
+        fail(refusal, Optional.empty(), why);
+    }
+
+    private void fail(Refusal refusal, Optional<MemberId> who, String why) {
+        if (!done) {
+            cancel();
+            outcome.failed(refusal, who, why);
+        }
+    }
+
+    @Override
+    public final void cancel() {
+        end();
+        close();
+    }
+
+    private void end() {
+        done = true;
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+}
