@@ -23,7 +23,7 @@ public final class DeclinedException extends RuntimeException {
 
     /** The response that tells the submitter. */
     ByteBuffer response() {
-        return Responses.refused(reason, detail());
+        return Responses.rejected(reason, detail());
     }
 
     /** What happened, and what the caller can do. */

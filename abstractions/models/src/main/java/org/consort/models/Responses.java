@@ -1,36 +1,40 @@
 package org.consort.models;
 
 import java.nio.ByteBuffer;
+import java.util.function.BiFunction;
+import org.consort.ErrorCode;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * The responses of state machines to submitters that all models have. The first byte is the kind of response. An empty response means success. A model
- * may add kinds from {@link #FIRST_OWN_KIND} on.
+ * Encodes the responses of state machines to submitters, and turns them into outcomes for users. The first byte is the kind of response. An empty
+ * response means success. A model may add kinds from {@link #FIRST_OWN_KIND} on.
  */
 public final class Responses {
 
-    /** The request was refused. The error code and a text follow. */
-    public static final int REFUSED = 0;
-
     /** The lowest kind that a model may define. */
-    public static final int FIRST_OWN_KIND = 3;
+    public static final int FIRST_OWN_KIND = 4;
 
-    private static final int NUMBER = 1;
-    private static final ByteBuffer WAITING = ByteBuffer.wrap(new byte[] {2}).asReadOnlyBuffer();
+    private static final int REJECTED = 0;
+    private static final int NOT_EXECUTED = 1;
+    private static final int NUMBER = 2;
+    private static final ByteBuffer WAITING = ByteBuffer.wrap(new byte[] {3}).asReadOnlyBuffer();
 
     /** Thousands of locks may block a request; naming the first ones is enough. */
     private static final int DETAIL_CHARS = 1000;
 
     private Responses() {}
 
-    /** The request was refused and has changed nothing. A long detail is cut off. */
-    public static ByteBuffer refused(Enum<?> reason, String detail) {
-        String text = detail.length() > DETAIL_CHARS ? detail.substring(0, DETAIL_CHARS) + " ..." : detail;
-        return new ByteWriter(2 + Integer.BYTES + text.length())
-                .putByte(REFUSED)
-                .putByte(reason.ordinal())
-                .putText(text)
-                .buffer();
+    /** The model rejected the request with one of its {@linkplain ErrorCode error codes}. A long detail is cut off. */
+    public static ByteBuffer rejected(Enum<?> errorCode, String detail) {
+        return failed(REJECTED, errorCode, detail);
+    }
+
+    /** The request was not executed, for a reason that is not specific to the model. A long detail is cut off. */
+    public static ByteBuffer notExecuted(Outcome.Reason reason, String detail) {
+        return failed(NOT_EXECUTED, reason, detail);
     }
 
     /** The request succeeded with a number of 8 bytes. */
@@ -43,8 +47,50 @@ public final class Responses {
         return WAITING.duplicate();
     }
 
-    /** Whether a response is {@link #waiting}. */
-    public static boolean isWaiting(ByteBuffer response) {
-        return response.equals(WAITING);
+    /** Whether the request was applied, and the response is {@link #waiting}. */
+    public static boolean isWaiting(Outcome<ByteBuffer> outcome) {
+        return outcome instanceof Outcome.Done<ByteBuffer> done && done.value().equals(WAITING);
+    }
+
+    /** The outcome of a submission, except that a response from {@link #notExecuted} becomes that failure. */
+    public static Outcome<ByteBuffer> outcome(Outcome<ByteBuffer> outcome) {
+        if (outcome instanceof Outcome.Done<ByteBuffer> done && kind(done.value()) == NOT_EXECUTED) {
+            ByteReader in = ByteReader.of(done.value());
+            in.skip(1);
+            return new Outcome.NotExecuted<>(Outcome.Reason.values()[in.getByte()], in.getText());
+        }
+        return outcome;
+    }
+
+    /**
+     * The outcome for the user, in a model that has error codes.
+     *
+     * @param errorCodes the model's error codes, by ordinal
+     * @param value decodes a successful response; the reader is after its first byte
+     */
+    public static <T> Outcome<T> outcome(
+            Outcome<ByteBuffer> outcome, ErrorCode[] errorCodes, BiFunction<Receipt, ByteReader, T> value) {
+        Outcome<ByteBuffer> applied = outcome(outcome);
+        if (!(applied instanceof Outcome.Done<ByteBuffer> done)) {
+            return applied.asFailure();
+        }
+        ByteReader in = ByteReader.of(done.value());
+        if (in.hasRemaining() && in.getByte() == REJECTED) {
+            return new Outcome.Rejected<>(errorCodes[in.getByte()], in.getText());
+        }
+        return new Outcome.Done<>(done.receipt(), value.apply(done.receipt(), in));
+    }
+
+    private static int kind(ByteBuffer response) {
+        return response.hasRemaining() ? response.get(response.position()) : -1;
+    }
+
+    private static ByteBuffer failed(int kind, Enum<?> reason, String detail) {
+        String text = detail.length() > DETAIL_CHARS ? detail.substring(0, DETAIL_CHARS) + " ..." : detail;
+        return new ByteWriter(2 + Integer.BYTES + text.length())
+                .putByte(kind)
+                .putByte(reason.ordinal())
+                .putText(text)
+                .buffer();
     }
 }

@@ -24,6 +24,7 @@ import org.consort.control.Handler;
 import org.consort.control.History;
 import org.consort.control.HistoryHead;
 import org.consort.control.Result;
+import org.consort.models.Responses;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
@@ -109,7 +110,8 @@ final class ControlApi implements Control {
         }
         // A unique resource: it conflicts with nothing, so the change does not wait, and compares the heads at its own
         // log position.
-        String own = ControlStateMachine.HEADS + "/" + at.get().self() + "/" + registry.nextToken();
+        String own = ControlStateMachine.HEADS + "/" + at.get().self() + "/"
+                + registry.callers().nextToken();
         return ValueFuture.of(propose(
                 at.get(),
                 Change.of(ControlStateMachine.HEADS, ""),
@@ -142,7 +144,8 @@ final class ControlApi implements Control {
 
     private CompletableFuture<Outcome<Decision>> propose(
             ControlStateMachine at, Change change, boolean deterministic, ChangeScope scope) {
-        long token = registry.nextToken();
+        CompletableFuture<Outcome<Decision>> conclusion = at.context().future();
+        long token = registry.callers().add(conclusion);
         ChangeProposal proposal = new ChangeProposal(
                 token,
                 deterministic,
@@ -154,12 +157,13 @@ final class ControlApi implements Control {
                 change.argument());
         ByteWriter out = new ByteWriter(change.argument().remaining() + 256).putByte(ControlStateMachine.CHANGE);
         proposal.write(out);
-        CompletableFuture<Outcome<Decision>> conclusion = at.context().future();
-        registry.register(token, conclusion);
-        var unused = at.context()
-                .submit(out.buffer(), Delivery.ATOMIC)
-                .thenAccept(outcome -> refusal(outcome)
-                        .ifPresent(why -> registry.takeCaller(token).ifPresent(caller -> caller.complete(why))));
+
+        var unused = at.context().submit(out.buffer(), Delivery.ATOMIC).thenAccept(outcome -> {
+            // If the change is open, the state machine has taken over the caller.
+            if (Responses.outcome(outcome) instanceof Outcome.Failure<?> failure) {
+                registry.callers().take(token).ifPresent(caller -> caller.complete(failure.asFailure()));
+            }
+        });
         return conclusion;
     }
 
@@ -168,33 +172,14 @@ final class ControlApi implements Control {
         return CompletableFuture.completedFuture(Model.notJoined(group));
     }
 
-    /** The immediate failure for the caller of a voted change; empty if the change is open. */
-    private static Optional<Outcome<Decision>> refusal(Outcome<ByteBuffer> outcome) {
-        if (!outcome.isDone()) {
-            return Optional.of(outcome.asFailure());
-        }
-        ByteBuffer result = outcome.orThrow();
-        return switch (result.hasRemaining() ? result.get(result.position()) : ControlStateMachine.DONE) {
-            case ControlStateMachine.BUSY ->
-                Optional.of(new Outcome.NotExecuted<>(
-                        Outcome.Reason.BUSY,
-                        "the group has " + Limits.PENDING
-                                + " undecided changes, or too many bytes of them: try later"));
-            case ControlStateMachine.BAD ->
-                Optional.of(new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, "the group could not decode the entry"));
-            default -> Optional.empty();
-        };
-    }
-
     /** The outcome for the caller of an inline change. */
     private static Outcome<Decision> conclusion(Outcome<ByteBuffer> outcome, MemberId self) {
-        Optional<Outcome<Decision>> refusal = refusal(outcome);
-        if (refusal.isPresent()) {
-            return refusal.get();
+        Outcome<ByteBuffer> applied = Responses.outcome(outcome);
+        if (!(applied instanceof Outcome.Done<ByteBuffer> done)) {
+            return applied.asFailure();
         }
-        Outcome.Done<ByteBuffer> done = (Outcome.Done<ByteBuffer>) outcome;
         ByteBuffer bytes = done.value().duplicate();
-        boolean succeeded = bytes.hasRemaining() && bytes.get() == ControlStateMachine.DONE;
+        boolean succeeded = bytes.hasRemaining() && bytes.get() == InlineChangeCodec.SUCCEEDED;
         Result result = succeeded
                 ? new Result(self, Result.Kind.SUCCEEDED, bytes.slice(), "")
                 : new Result(self, Result.Kind.FAILED, Handler.EMPTY, InlineChangeCodec.reason(bytes));

@@ -19,6 +19,7 @@ import org.consort.control.Decision;
 import org.consort.control.Result;
 import org.consort.models.ModelStateMachine;
 import org.consort.models.Names;
+import org.consort.models.Responses;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -48,13 +49,6 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     static final int CHANGE = 2;
     static final int EXPIRE = 3;
     static final int VERDICT = 4;
-
-    /** Answers to submitters: the first byte. */
-    static final int DONE = 0;
-
-    static final int FAILED = 1;
-    static final int BUSY = 2;
-    static final int BAD = 3;
 
     /** The built-in type that compares histories. */
     static final String HEADS = "consort.heads";
@@ -103,7 +97,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
 
     @Override
     protected ByteBuffer malformed(String why) {
-        return new ByteWriter(1).putByte(BAD).buffer();
+        return Responses.notExecuted(Outcome.Reason.REFUSED, "the group could not decode the entry: " + why);
     }
 
     @Override
@@ -194,13 +188,15 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
                 || pendingBytes + payload.remaining() > Limits.PENDING_BYTES
                 || payload.remaining() > Limits.ENTRY_BYTES) {
             counters.refused.increment();
-            return new ByteWriter(1).putByte(BUSY).buffer();
+            return Responses.notExecuted(
+                    Outcome.Reason.BUSY,
+                    "the group has " + Limits.PENDING + " undecided changes, or too many bytes of them: try later");
         }
         Receipt receipt = receipt(entry);
         PendingChange change = new PendingChange(
                 receipt, entry.sender(), TargetAnswer.copy(payload), TargetResolver.of(proposal.target(), members));
         if (entry.isLocal()) {
-            registry.takeCaller(proposal.token()).ifPresent(change::caller);
+            registry.callers().take(proposal.token()).ifPresent(change::caller);
         }
         admit(change);
         if (proposal.type().equals(HEADS) && change.openTargetOf(self()).isPresent()) {
@@ -208,7 +204,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
             context().answer(change.index(), head());
         }
         conclude(change, entry.index());
-        return new ByteWriter(1).putByte(DONE).buffer();
+        return NOTHING;
     }
 
     private void admit(PendingChange change) {

@@ -3,10 +3,16 @@ package org.consort.control.machine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.consort.models.Names;
+import org.consort.models.Responses;
 import org.consort.spi.ByteWriter;
 
 /** Encodes inline changes. This is the fast path: only the type and the argument. */
 final class InlineChangeCodec {
+
+    /** Kinds of responses: the first byte. */
+    static final int SUCCEEDED = Responses.FIRST_OWN_KIND;
+
+    private static final int FAILED = SUCCEEDED + 1;
 
     private InlineChangeCodec() {}
 
@@ -15,7 +21,7 @@ final class InlineChangeCodec {
 
         ByteBuffer encode() {
             return new ByteWriter(value.remaining() + 1)
-                    .putByte(succeeded ? ControlStateMachine.DONE : ControlStateMachine.FAILED)
+                    .putByte(succeeded ? SUCCEEDED : FAILED)
                     .putRaw(value)
                     .buffer();
         }

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.control.Decision;
@@ -16,6 +15,7 @@ import org.consort.control.DecisionFunction;
 import org.consort.control.Handler;
 import org.consort.control.Result;
 import org.consort.models.ModelRegistry;
+import org.consort.models.PendingCallers;
 
 /**
  * What one node keeps for a group across its state machines: registered handlers and rules, callers that wait for changes,
@@ -26,8 +26,7 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     private final HandlerExecutor executor = new HandlerExecutor();
     private final Map<String, RegisteredHandler> handlers = new ConcurrentHashMap<>();
     private final Map<String, DecisionFunction> judgements = new ConcurrentHashMap<>();
-    private final Map<Long, CompletableFuture<Outcome<Decision>>> callers = new ConcurrentHashMap<>();
-    private final AtomicLong tokens = new AtomicLong();
+    private final PendingCallers<CompletableFuture<Outcome<Decision>>> callers = new PendingCallers<>();
 
     LocalRegistry() {
         super(new ControlCounters());
@@ -101,18 +100,8 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         }
     }
 
-    /** A number that is unique among all changes of this node, across its incarnations. */
-    long nextToken() {
-        return tokens.incrementAndGet();
-    }
-
-    /** Registers a caller that waits for the change with this token. */
-    void register(long token, CompletableFuture<Outcome<Decision>> conclusion) {
-        callers.put(token, conclusion);
-    }
-
-    /** Removes and returns the caller that waits for the change with this token. */
-    Optional<CompletableFuture<Outcome<Decision>>> takeCaller(long token) {
-        return Optional.ofNullable(callers.remove(token));
+    /** The callers that wait for changes. */
+    PendingCallers<CompletableFuture<Outcome<Decision>>> callers() {
+        return callers;
     }
 }

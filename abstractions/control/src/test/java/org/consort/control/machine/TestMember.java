@@ -1,9 +1,5 @@
 package org.consort.control.machine;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
@@ -16,16 +12,13 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.control.Control;
-import org.consort.testkit.abstraction.RecordingContext;
+import org.consort.testkit.abstraction.ModelNode;
 import org.consort.testkit.abstraction.StubGroup;
 
 /** One incarnation of a member on the {@link TestLog}. Every effect goes to a queue, which the test empties in any order. */
-final class TestMember extends RecordingContext {
+final class TestMember extends ModelNode<ControlStateMachine> {
 
     final TestLog log;
-    final Member member;
-    final ControlStateMachine machine;
-    final ControlModel model;
     final Map<String, Recorder> handlers;
     private final Node node;
     int position;
@@ -34,14 +27,11 @@ final class TestMember extends RecordingContext {
     boolean entered;
 
     private TestMember(TestLog log, Member member, Node node) {
-        super(node.group);
+        super(member, node.becomes(member), group -> node.model, ControlStateMachine.class);
         this.log = log;
-        this.member = member;
         this.node = node;
-        this.model = node.model;
+
         this.handlers = node.handlers;
-        node.member = member;
-        this.machine = (ControlStateMachine) model.machine(this);
     }
 
     /** What a node keeps across its incarnations. */
@@ -55,6 +45,12 @@ final class TestMember extends RecordingContext {
             this.member = member;
             this.group = new StubGroup(this::self, () -> log.view, this::api);
             this.model = new ControlModel(group, 64);
+        }
+
+        /** Makes this the node's member, and returns the group. */
+        private Group becomes(Member next) {
+            member = next;
+            return group;
         }
 
         private MemberId self() {
@@ -73,8 +69,7 @@ final class TestMember extends RecordingContext {
 
     /** Ends this incarnation, as the host does when a view was formed without it. The node continues as the given member. */
     TestMember next(Member as) {
-        end();
-        machine.stop();
+        stop();
         return new TestMember(log, as, node);
     }
 
@@ -100,26 +95,8 @@ final class TestMember extends RecordingContext {
         log.check(this);
     }
 
-    void fireTimers() {
-        takeAlarms().forEach(machine::alarm);
-    }
-
-    byte[] save() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try {
-            machine.snapshot().writeTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toByteArray();
-    }
-
     void restore(byte[] state, int at) {
-        try {
-            machine.restore(new ByteArrayInputStream(state));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        restore(state);
         position = at;
     }
 

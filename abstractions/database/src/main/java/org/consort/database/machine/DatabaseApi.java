@@ -32,6 +32,7 @@ import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.models.DeclinedException;
 import org.consort.models.Names;
+import org.consort.models.Responses;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
 
@@ -133,14 +134,15 @@ final class DatabaseApi implements Database {
             return notYet();
         }
         CompletableFuture<Outcome<LockHandle>> granted = at.get().context().future();
-        long token = registry.register(granted);
+        long token = registry.callers().add(granted);
         var unused = at.get()
                 .context()
                 .submit(RequestCodec.lock(token, request, purpose), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     // If the request waits, the state machine has taken over the caller.
-                    if (!ResponseCodec.isWaiting(outcome)) {
-                        registry.takeCaller(token)
+                    if (!Responses.isWaiting(outcome)) {
+                        registry.callers()
+                                .take(token)
                                 .ifPresent(caller -> registry.orphans().answer(caller, ResponseCodec.granted(outcome)));
                     }
                 });

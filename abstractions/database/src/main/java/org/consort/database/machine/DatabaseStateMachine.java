@@ -70,7 +70,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     @Override
     protected ByteBuffer malformed(String why) {
-        return Responses.refused(DatabaseError.MALFORMED, why);
+        return Responses.rejected(DatabaseError.MALFORMED, why);
     }
 
     @Override
@@ -217,7 +217,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             return NOTHING;
         }
         if (entry.isLocal()) {
-            hold.caller = registry.takeCaller(token);
+            hold.caller = registry.callers().take(token);
             hold.caller.ifPresent(caller -> registry.orphans().releaseIfGivenUp(hold.lock(), caller));
         }
         return Responses.waiting();

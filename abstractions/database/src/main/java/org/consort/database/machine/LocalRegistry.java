@@ -1,19 +1,15 @@
 package org.consort.database.machine;
 
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Outcome;
 import org.consort.database.LockHandle;
 import org.consort.models.ModelRegistry;
+import org.consort.models.PendingCallers;
 
 /** What this node keeps across the incarnations of its member: the serving state machine, callers that wait for locks, and watches. Thread-safe. */
 final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCounters> {
 
-    private final Map<Long, CompletableFuture<Outcome<LockHandle>>> callers = new ConcurrentHashMap<>();
-    private final AtomicLong tokens = new AtomicLong();
+    private final PendingCallers<CompletableFuture<Outcome<LockHandle>>> callers = new PendingCallers<>();
     private final Watchers watchers = new Watchers(this);
     private final OrphanedLocks orphans = new OrphanedLocks(this);
 
@@ -45,14 +41,8 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
         return orphans;
     }
 
-    /** Registers a caller that waits for a lock, and returns its token. */
-    long register(CompletableFuture<Outcome<LockHandle>> caller) {
-        long token = tokens.incrementAndGet();
-        callers.put(token, caller);
-        return token;
-    }
-
-    Optional<CompletableFuture<Outcome<LockHandle>>> takeCaller(long token) {
-        return Optional.ofNullable(callers.remove(token));
+    /** The callers that wait for locks. */
+    PendingCallers<CompletableFuture<Outcome<LockHandle>>> callers() {
+        return callers;
     }
 }

@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import org.consort.Outcome;
-import org.consort.Receipt;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
@@ -18,15 +16,12 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.model.StateMachine;
 
-/**
- * Encodes the state machine's responses to submitters, and turns them into replies for users. The first byte is the kind of
- * response; an empty response means done.
- */
+/** The responses of this model, and the outcomes that users get for them; see {@link Responses}. */
 final class ResponseCodec {
 
     private static final int ROWS = Responses.FIRST_OWN_KIND;
 
-    private static final DatabaseError[] REASONS = DatabaseError.values();
+    private static final DatabaseError[] ERRORS = DatabaseError.values();
 
     private ResponseCodec() {}
 
@@ -45,36 +40,22 @@ final class ResponseCodec {
         return out.buffer();
     }
 
-    static boolean isWaiting(Outcome<ByteBuffer> outcome) {
-        return outcome instanceof Outcome.Done<ByteBuffer> done && Responses.isWaiting(done.value());
-    }
-
-    /** The reply to a write. */
+    /** The outcome of a write. */
     static Outcome<Long> revision(Outcome<ByteBuffer> outcome) {
-        return reply(outcome, (receipt, in) -> receipt.index());
+        return Responses.outcome(outcome, ERRORS, (receipt, in) -> receipt.index());
     }
 
-    /** The reply to a transaction. */
+    /** The outcome of a transaction. */
     static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome) {
-        return reply(
+        return Responses.outcome(
                 outcome,
+                ERRORS,
                 (receipt, in) -> new CommitResult(receipt.index(), in.hasRemaining() ? readRows(in) : List.of()));
     }
 
-    /** The reply to a request for locks that were granted at once. */
+    /** The outcome of a request for locks that were granted at once. */
     static Outcome<LockHandle> granted(Outcome<ByteBuffer> outcome) {
-        return reply(outcome, (receipt, in) -> new LockHandle(receipt.index(), receipt));
-    }
-
-    private static <T> Outcome<T> reply(Outcome<ByteBuffer> outcome, BiFunction<Receipt, ByteReader, T> value) {
-        if (!(outcome instanceof Outcome.Done<ByteBuffer> done)) {
-            return outcome.asFailure();
-        }
-        ByteReader in = ByteReader.of(done.value());
-        if (in.hasRemaining() && in.getByte() == Responses.REFUSED) {
-            return new Outcome.Rejected<>(REASONS[in.getByte()], in.getText());
-        }
-        return new Outcome.Done<>(done.receipt(), value.apply(done.receipt(), in));
+        return Responses.outcome(outcome, ERRORS, (receipt, in) -> new LockHandle(receipt.index(), receipt));
     }
 
     private static List<Optional<Row>> readRows(ByteReader in) {

@@ -294,7 +294,7 @@ class LockTableTest {
 
     @Test
     void who_has_thousands_in_his_way_is_told_of_the_first() {
-        var refused = Responses.refused(DatabaseError.LOCKED, "lock 1 of m0, ".repeat(10_000));
+        var refused = Responses.rejected(DatabaseError.LOCKED, "lock 1 of m0, ".repeat(10_000));
         Outcome<LockHandle> told = ResponseCodec.granted(new Outcome.Done<>(new Receipt(1, 1), refused));
         assertEquals(Optional.of(DatabaseError.LOCKED), told.rejection());
     }

@@ -73,7 +73,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     @Override
     protected ByteBuffer malformed(String why) {
-        return Responses.refused(AgreementError.MALFORMED, why);
+        return Responses.rejected(AgreementError.MALFORMED, why);
     }
 
     @Override

@@ -80,11 +80,7 @@ final class Convergence {
     }
 
     private static GossipExchange exchange(Cluster.Node node) {
-        return ((EquilibriumStateMachine) node.machine)
-                .state()
-                .named(NAME)
-                .orElseThrow()
-                .exchange();
+        return node.machine.state().named(NAME).orElseThrow().exchange();
     }
 
     private static ByteReader said(Cluster.Node node) {

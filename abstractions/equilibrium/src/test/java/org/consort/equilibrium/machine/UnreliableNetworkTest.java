@@ -118,7 +118,7 @@ class UnreliableNetworkTest {
                 }
             }
             case 2 -> {
-                cluster.replace(at);
+                cluster.replace(at, next -> {});
                 begin(cluster.nodes.get(at));
             }
             case 3, 4 -> node.isCut = !node.isCut;

@@ -1,9 +1,7 @@
 package org.consort.memory.machine;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.consort.models.ModelRegistry;
+import org.consort.models.PendingCallers;
 import org.consort.spi.memory.ReleasedWrites;
 
 /**
@@ -12,9 +10,8 @@ import org.consort.spi.memory.ReleasedWrites;
  */
 final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounters> {
 
-    private final Map<Long, ReleasedWrites> publications = new ConcurrentHashMap<>();
+    private final PendingCallers<ReleasedWrites> publications = new PendingCallers<>();
     private final BarrierCallers barrierCallers = new BarrierCallers();
-    private final AtomicLong tokens = new AtomicLong();
     private final Watchers watchers = new Watchers(this);
 
     LocalRegistry() {
@@ -46,19 +43,14 @@ final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounte
         return watchers;
     }
 
-    /** Registers what a session publishes, and returns its token. */
-    long register(ReleasedWrites publication) {
-        long token = tokens.incrementAndGet();
-        publications.put(token, publication);
-        return token;
+    /** The writes of sessions that are on their way to the log. */
+    PendingCallers<ReleasedWrites> publications() {
+        return publications;
     }
 
     /** Settles a publication, if it is not settled yet. */
     void settle(long token, ReleasedWrites.Fate fate) {
-        ReleasedWrites publication = publications.remove(token);
-        if (publication != null) {
-            publication.settle(fate);
-        }
+        publications.take(token).ifPresent(publication -> publication.settle(fate));
     }
 
     BarrierCallers barrierCallers() {

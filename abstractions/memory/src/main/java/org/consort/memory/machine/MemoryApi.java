@@ -20,6 +20,7 @@ import org.consort.memory.RegionInfo;
 import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
 import org.consort.models.Names;
+import org.consort.models.Responses;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.RegionView;
@@ -91,7 +92,7 @@ final class MemoryApi implements Memory, MemoryBackend {
                 .submit(RequestCodec.arrive(caller.token(), name, parties, callers.givenUp(name)), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     // If the request waits, the state machine has taken over the caller.
-                    if (!ResponseCodec.isWaiting(outcome)) {
+                    if (!Responses.isWaiting(outcome)) {
                         callers.remove(caller);
                         passed.complete(ResponseCodec.passage(outcome));
                     }
@@ -176,7 +177,7 @@ final class MemoryApi implements Memory, MemoryBackend {
         if (at.isEmpty()) {
             return ValueFuture.of(notYet());
         }
-        long token = registry.register(publication);
+        long token = registry.publications().add(publication);
         return ValueFuture.of(at.get()
                 .context()
                 .submit(RequestCodec.write(token, publication), Delivery.ATOMIC)

@@ -66,7 +66,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     @Override
     protected ByteBuffer malformed(String why) {
-        return Responses.refused(MemoryError.MALFORMED, why);
+        return Responses.rejected(MemoryError.MALFORMED, why);
     }
 
     private ByteBuffer dispatch(int kind, Entry entry, ByteReader in) {

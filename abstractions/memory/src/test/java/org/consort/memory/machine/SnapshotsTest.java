@@ -80,7 +80,7 @@ class SnapshotsTest {
     @Test
     void what_was_served_last_is_readable_until_the_next_comes_unless_both_would_take_too_much() {
         fill();
-        MemoryStateMachine last = (MemoryStateMachine) cluster.nodes.get(0).machine;
+        MemoryStateMachine last = cluster.nodes.get(0).machine;
         long taken = last.state().regions().takenBytes();
         assertEquals((long) CHUNKS * CHUNK, taken);
         LocalRegistry registry = new LocalRegistry();

@@ -3,14 +3,11 @@ package org.consort.services.machine;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.consort.ConsortException;
-import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.models.Responses;
-import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.model.StateMachine;
 
-/** Encodes log entries, and the responses to the member that submitted them. The first byte is the kind. */
+/** Encodes log entries. The first byte is the kind of entry. */
 final class EntryCodec {
 
     static final int CALL = 1;
@@ -22,9 +19,6 @@ final class EntryCodec {
 
     /** Enough for the small fields of most entries. */
     private static final int HEADER_BYTES = 128;
-
-    static final ByteBuffer ACCEPTED = StateMachine.NOTHING;
-    static final ByteBuffer WAIT = Responses.waiting();
 
     /** The reason why the state machine refused an entry. */
     record Refusal(Outcome.Reason reason, String detail) {}
@@ -68,29 +62,11 @@ final class EntryCodec {
         return out.buffer();
     }
 
-    static ByteBuffer refused(Outcome.Reason reason, String detail) {
-        return Responses.refused(reason, detail);
-    }
-
-    static Optional<Refusal> refusal(ByteBuffer answer) {
-        ByteReader in = ByteReader.of(answer);
-        if (!answer.hasRemaining() || in.getByte() != Responses.REFUSED) {
-            return Optional.empty();
-        }
-        Outcome.Reason reason = Outcome.Reason.values()[in.getByte()];
-        return Optional.of(new Refusal(reason, in.getText()));
-    }
-
     /** Why a request was not executed, or may not have been; empty if it was. */
     static Optional<ConsortException> failure(Outcome<ByteBuffer> outcome) {
-        if (outcome instanceof Outcome.Failure<?> failure) {
-            return Optional.of(failure.exception());
-        }
-        return refusal(outcome.orThrow()).map(refused -> new NotExecutedException(refused.reason(), refused.detail()));
-    }
-
-    static boolean isWait(ByteBuffer answer) {
-        return Responses.isWaiting(answer);
+        return Responses.outcome(outcome) instanceof Outcome.Failure<?> failure
+                ? Optional.of(failure.exception())
+                : Optional.empty();
     }
 
     private static ByteWriter entry(int kind, int payloadBytes) {

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.models.ModelRegistry;
+import org.consort.models.PendingCallers;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.services.encoding.PlainEncoding;
@@ -28,14 +28,13 @@ import org.consort.spi.service.ServiceInterface;
 final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCounters> {
 
     private final Map<String, RegisteredObject> registered = new ConcurrentHashMap<>();
-    private final Map<Long, PendingCall> callers = new ConcurrentHashMap<>();
+    private final PendingCallers<PendingCall> callers = new PendingCallers<>();
     private final Map<String, ReplicationAlgorithm> installed = new ConcurrentHashMap<>();
     private final Map<String, ValueEncoding> encodings = new ConcurrentHashMap<>();
     private final Map<String, ReplicationAlgorithm> algorithms;
     private final ValueEncoding plain = new PlainEncoding();
     private final List<Consumer<Map<String, ServiceInfo>>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
-    private final AtomicLong tokens = new AtomicLong();
 
     /**
      * Creates an empty registry.
@@ -157,15 +156,9 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         return registered.keySet().stream().sorted().toList();
     }
 
-    /** Registers a pending call and returns its token. */
-    long register(PendingCall caller) {
-        long token = tokens.incrementAndGet();
-        callers.put(token, caller);
-        return token;
-    }
-
-    Optional<PendingCall> takeCaller(long token) {
-        return Optional.ofNullable(callers.remove(token));
+    /** The calls that are on their way to the log. */
+    PendingCallers<PendingCall> callers() {
+        return callers;
     }
 
     /** Completes on the callback thread when the registered object serves. */

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.Outcome;
+import org.consort.models.Responses;
 import org.consort.service.ServiceInfo.Role;
 import org.consort.spi.model.StateMachineContext;
 
@@ -243,18 +244,17 @@ final class ReplicaRegistration {
 
     private void asked(Outcome<ByteBuffer> outcome) {
         asking = false;
-        Optional<EntryCodec.Refusal> refusal = Optional.empty();
-        if (outcome instanceof Outcome.Done<ByteBuffer> done) {
-            refusal = EntryCodec.refusal(done.value());
-            if (!EntryCodec.isWait(done.value()) && refusal.isEmpty()) {
+        if (outcome.isDone() && !Responses.isWaiting(outcome)) {
+            if (Responses.outcome(outcome) instanceof Outcome.Failure<?> refused) {
+                object().ifPresent(object -> {
+                    object.refuse(refused.detail());
+                    object.live().completeExceptionally(new IllegalStateException(refused.detail()));
+                });
+            } else {
                 waits = 0;
                 look();
             }
         }
-        refusal.ifPresent(no -> object().ifPresent(object -> {
-            object.refuse(no.detail());
-            object.live().completeExceptionally(new IllegalStateException(no.detail()));
-        }));
         armIfNeeded();
     }
 }

@@ -6,10 +6,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.models.Responses;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
+import org.consort.spi.model.StateMachine;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ReplicationContext;
@@ -120,7 +122,7 @@ final class ReplicatedService implements ReplicationContext {
         Optional<String> clash =
                 replicas.isEmpty() && !request.holds() ? Optional.empty() : descriptor.clash(request.descriptor());
         if (clash.isPresent()) {
-            return EntryCodec.refused(Outcome.Reason.REFUSED, clash.get());
+            return Responses.notExecuted(Outcome.Reason.REFUSED, clash.get());
         }
         Optional<Replica> serving = replica(member).filter(replica -> replica.is(Role.READY) && request.object());
         boolean holds = request.holds() && request.generation() == generation;
@@ -144,10 +146,10 @@ final class ReplicatedService implements ReplicationContext {
         } else if (request.object() && request.founds() && replicas.isEmpty()) {
             found(member, request, index);
         } else {
-            return EntryCodec.WAIT;
+            return Responses.waiting();
         }
         settle(index);
-        return EntryCodec.ACCEPTED;
+        return StateMachine.NOTHING;
     }
 
     private void found(MemberId member, ReplicaRequest request, long index) {

@@ -23,6 +23,7 @@ import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.View;
 import org.consort.models.ModelStateMachine;
+import org.consort.models.Responses;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
 import org.consort.spi.ByteReader;
@@ -134,7 +135,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
                 boolean keeps = in.getByte() == 1;
                 service.ifPresent(s -> s.retire(entry.sender(), keeps, index));
-                yield EntryCodec.ACCEPTED;
+                yield NOTHING;
             }
             case EntryCodec.REMOVE -> remove(in.getText(Limits.NAME_BYTES));
             case EntryCodec.STATE -> {
@@ -154,7 +155,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     @Override
     protected ByteBuffer malformed(String why) {
-        return EntryCodec.refused(Outcome.Reason.REFUSED, "the entry is invalid: " + why);
+        return Responses.notExecuted(Outcome.Reason.REFUSED, "the entry is invalid: " + why);
     }
 
     private ByteBuffer remove(String name) {
@@ -165,7 +166,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                     .map(Replica::member)
                     .toList();
             if (!users.isEmpty()) {
-                return EntryCodec.refused(
+                return Responses.notExecuted(
                         Outcome.Reason.REFUSED,
                         "service '" + name + "' has objects at " + users + ": close their registrations first");
             }
@@ -174,7 +175,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             registration(name).changed();
             shown();
         }
-        return EntryCodec.ACCEPTED;
+        return NOTHING;
     }
 
     private ByteBuffer call(Entry entry, ByteReader in) {
@@ -197,9 +198,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             return refused(entry, token, refusal.get());
         }
         if (entry.isLocal()) {
-            registry.takeCaller(token).ifPresent(caller -> awaiting.put(index, caller));
+            registry.callers().take(token).ifPresent(caller -> awaiting.put(index, caller));
         }
-        return EntryCodec.ACCEPTED;
+        return NOTHING;
     }
 
     /** Submits a call. If no object serves, but one of this node is about to, the call waits for that. Any thread. */
@@ -225,11 +226,12 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     private void order(PendingCall caller, String encoding, byte[] request) {
-        long token = registry.register(caller);
+        long token = registry.callers().add(caller);
         var unused = context()
                 .submit(EntryCodec.call(token, caller.service(), encoding, request), Delivery.ATOMIC)
                 // If the call is in the log, the state machine has taken over the pending call.
-                .thenAccept(outcome -> registry.takeCaller(token)
+                .thenAccept(outcome -> registry.callers()
+                        .take(token)
                         .ifPresent(left -> left.result().completeExceptionally(failure(outcome))));
     }
 
@@ -246,7 +248,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     private ByteBuffer refused(Entry entry, long token, EntryCodec.Refusal why) {
         if (entry.isLocal()) {
-            registry.takeCaller(token)
+            registry.callers()
+                    .take(token)
                     .ifPresent(caller -> tell(caller, new NotExecutedException(why.reason(), why.detail())));
         }
         return NOTHING;
@@ -257,9 +260,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         ReplicatedService service = services.get(name);
         if (service == null) {
             if (!request.object() || !request.founds()) {
-                return EntryCodec.WAIT;
+                return Responses.waiting();
             } else if (services.size() >= Limits.SERVICES) {
-                return EntryCodec.refused(
+                return Responses.notExecuted(
                         Outcome.Reason.REFUSED,
                         "the group has " + Limits.SERVICES
                                 + " services, which is the maximum: use another group for more");

@@ -233,7 +233,7 @@ class ObjectLifecycleTest {
         Cluster cluster = new Cluster(1);
         replicate(cluster, 0, new PlainNotesService(), "active");
         List<Set<String>> heard = new ArrayList<>();
-        Cluster.Node joiner = cluster.prepare();
+        Cluster.Node joiner = cluster.prepare(0);
         joiner.services().watch(list -> heard.add(list.keySet()));
         joiner.machine.viewChanged(cluster.view());
         joiner.settle();
@@ -408,8 +408,9 @@ class ObjectLifecycleTest {
         add(cluster, 1, 10);
         cluster.replace(
                 0,
-                services ->
-                        services.replicate(NotesService.class, "ledger", first).using(algorithm));
+                next -> next.services()
+                        .replicate(NotesService.class, "ledger", first)
+                        .using(algorithm));
         cluster.settle();
         cluster.tick(2);
         assertEquals(11, add(cluster, 0, "after"));
