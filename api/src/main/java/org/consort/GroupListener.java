@@ -3,7 +3,7 @@ package org.consort;
 /**
  * Receives the events of a group. Each group has one callback thread, named {@code consort-GROUP-callbacks}. That thread makes all calls,
  * one at a time, in log order. A slow listener delays later callbacks, but never heartbeats or views. When too many callbacks are queued,
- * submissions are rejected with {@code BUSY} until the listener has caught up. If a listener makes no progress at all, its node leaves the
+ * submissions fail with {@code BUSY} until the listener has caught up. If a listener makes no progress at all, its node leaves the
  * group. A listener must not wait for a future of the group or its models; see {@link Group}.
  */
 public interface GroupListener {

@@ -27,8 +27,8 @@ import org.consort.spi.memory.ReleasedWrites;
  * entry. Rejected or not executed: no member has it, and it stays in the write set, for another attempt or for {@link #discard}.
  * Unknown: it is no longer in the write set; read to find out whether it was applied.
  *
- * <p>The log has the requests of a session in the order in which the session made them. There is no need to wait for replies
- * for that; but an acquire or a volatile read waits for the replies to all earlier requests of the session.
+ * <p>The log has the requests of a session in the order in which the session made them. You do not have to wait between
+ * requests for that. An acquire or a volatile read waits for the outcomes of all earlier requests of the session.
  */
 public final class Session {
 
@@ -277,7 +277,7 @@ public final class Session {
         return new Outcome.Done<>(position, position);
     }
 
-    /** The reply with the index at which the request was executed. */
+    /** The outcome with the index at which the request was executed. */
     static Outcome<Long> index(Outcome<?> reply) {
         return reply instanceof Outcome.Done<?> done
                 ? new Outcome.Done<>(done.receipt(), done.receipt().index())

@@ -105,7 +105,7 @@ final class AgreementHandlers {
         AgreementKind<?> kind = kind(request, request.fields());
         Equilibrium equilibrium = request.model(Equilibrium.class);
         return ApiResponse.acked(
-                Replies.done(request, () -> equilibrium.open(request.variable("agreement"), kind))
+                Outcomes.done(request, () -> equilibrium.open(request.variable("agreement"), kind))
                         .receipt(),
                 Map.of());
     }
@@ -137,7 +137,7 @@ final class AgreementHandlers {
         String name = named(request).name();
         Equilibrium equilibrium = request.model(Equilibrium.class);
         return ApiResponse.acked(
-                Replies.done(request, () -> equilibrium.drop(name)).receipt(), Map.of());
+                Outcomes.done(request, () -> equilibrium.drop(name)).receipt(), Map.of());
     }
 
     /** A proposal is not in the log, so the response is the current state of the agreement at this node. */
@@ -145,7 +145,7 @@ final class AgreementHandlers {
         AgreementInfo info = named(request);
         JsonFields fields = request.fields();
         Equilibrium equilibrium = request.model(Equilibrium.class);
-        Replies.now(request, () -> {
+        Outcomes.now(request, () -> {
             if (info.kind() instanceof MaxMap join) {
                 equilibrium.propose(info.name(), join, fields.numbers("value"));
             } else {
@@ -174,7 +174,7 @@ final class AgreementHandlers {
     }
 
     private static <T> ApiResponse frozen(Outcome<T> reply) {
-        Outcome.Done<T> done = Replies.done(reply);
+        Outcome.Done<T> done = Outcomes.done(reply);
         return ApiResponse.acked(done.receipt(), Map.of("value", done.value()));
     }
 

@@ -75,7 +75,7 @@ final class ControlHandlers {
                 rule(fields.textIf("rule").orElse("all")),
                 fields.millis("limitMillis").orElse(limit(request)),
                 fields.flag("ejectOnMismatch")));
-        Decision decision = Replies.done(
+        Decision decision = Outcomes.done(
                         request, () -> request.model(Control.class).submit(change))
                 .value();
         Map<String, Object> facts = new LinkedHashMap<>();

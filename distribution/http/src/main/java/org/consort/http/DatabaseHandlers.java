@@ -61,7 +61,7 @@ final class DatabaseHandlers {
         protectJobs(request, request.variable("table"));
         long quota = request.fields().numberIf("quotaBytes").orElse(TableInfo.QUOTA_BYTES);
         Database database = request.model(Database.class);
-        return acked(Replies.done(request, () -> database.create(request.variable("table"), quota)));
+        return acked(Outcomes.done(request, () -> database.create(request.variable("table"), quota)));
     }
 
     private static ApiResponse acked(Outcome.Done<Long> done) {
@@ -116,10 +116,10 @@ final class DatabaseHandlers {
             throws InterruptedException {
         Database database = request.model(Database.class);
         DatabaseSnapshot opened = request.isLocal()
-                ? Replies.now(request, database::snapshot)
-                : Replies.done(request, database::linearizableSnapshot).value();
+                ? Outcomes.now(request, database::snapshot)
+                : Outcomes.done(request, database::linearizableSnapshot).value();
         try (DatabaseSnapshot reading = opened) {
-            return Replies.now(request, () -> response.apply(reading));
+            return Outcomes.now(request, () -> response.apply(reading));
         }
     }
 
@@ -130,7 +130,7 @@ final class DatabaseHandlers {
         Database database = request.model(Database.class);
         String table = request.variable("table");
         protectJobs(request, table);
-        return acked(Replies.done(
+        return acked(Outcomes.done(
                 request,
                 () -> revision.isPresent()
                         ? database.putIfRevision(table, key, revision.get(), value)
@@ -141,7 +141,7 @@ final class DatabaseHandlers {
         Key key = key(request);
         Database database = request.model(Database.class);
         protectJobs(request, request.variable("table"));
-        return acked(Replies.done(request, () -> database.delete(request.variable("table"), key)));
+        return acked(Outcomes.done(request, () -> database.delete(request.variable("table"), key)));
     }
 
     /** The scheduler's rows contain commands that members will run, and their environment variables, so access requires a token. So do locks, which stop it. */
@@ -160,7 +160,7 @@ final class DatabaseHandlers {
         Transaction transaction = request.ask(() -> TransactionJson.transaction(request.fields()));
         transaction.steps().forEach(step -> protectJobs(request, step.table()));
         Database database = request.model(Database.class);
-        Outcome.Done<CommitResult> done = Replies.done(request, () -> database.submit(transaction));
+        Outcome.Done<CommitResult> done = Outcomes.done(request, () -> database.submit(transaction));
         List<Object> rows = new ArrayList<>();
         done.value()
                 .rows()

@@ -67,7 +67,7 @@ final class GroupHandlers {
         ByteBuffer message = ByteBuffer.wrap(request.bytes());
         Group group = request.group();
         return ApiResponse.acked(
-                Replies.done(request, () -> id.isPresent() ? group.submit(message, id.get()) : group.submit(message))
+                Outcomes.done(request, () -> id.isPresent() ? group.submit(message, id.get()) : group.submit(message))
                         .value(),
                 Map.of());
     }

@@ -36,7 +36,7 @@ final class LockHandlers {
         Database database = request.model(Database.class);
         return ApiResponse.of(Map.of(
                 "locks",
-                Replies.done(request, database::locks).value().stream()
+                Outcomes.done(request, database::locks).value().stream()
                         .map(LockHandlers::facts)
                         .toList()));
     }
@@ -75,7 +75,7 @@ final class LockHandlers {
     }
 
     private static ApiResponse granted(Outcome<LockHandle> reply) {
-        LockHandle grant = Replies.done(reply).value();
+        LockHandle grant = Outcomes.done(reply).value();
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("lock", grant.lock());
         facts.put("token", grant.token().toString());
@@ -106,14 +106,14 @@ final class LockHandlers {
         LockHandle grant = grant(request);
         Database database = request.model(Database.class);
         return ApiResponse.acked(
-                Replies.done(request, () -> database.renew(grant, lease)).receipt(), Map.of());
+                Outcomes.done(request, () -> database.renew(grant, lease)).receipt(), Map.of());
     }
 
     private static ApiResponse unlock(ApiRequest request) throws InterruptedException {
         LockHandle grant = grant(request);
         Database database = request.model(Database.class);
         return ApiResponse.acked(
-                Replies.done(request, () -> database.unlock(grant)).receipt(), Map.of());
+                Outcomes.done(request, () -> database.unlock(grant)).receipt(), Map.of());
     }
 
     private static LockHandle grant(ApiRequest request) {

@@ -66,7 +66,7 @@ final class MemoryHandlers {
         long size = request.fields().number("sizeBytes");
         Memory memory = request.model(Memory.class);
         return ApiResponse.acked(
-                Replies.done(request, () -> memory.create(request.variable("region"), size))
+                Outcomes.done(request, () -> memory.create(request.variable("region"), size))
                         .receipt(),
                 Map.of());
     }
@@ -80,7 +80,7 @@ final class MemoryHandlers {
         Region region = region(request);
         int bytes = (int) Math.max(0, Math.min(length.get(), Integer.MAX_VALUE));
         boolean local = request.isLocal();
-        Outcome.Done<byte[]> read = Replies.done(
+        Outcome.Done<byte[]> read = Outcomes.done(
                 request, () -> local ? region.getAcquire(offset, bytes) : region.getVolatile(offset, bytes));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("receipt", GroupJson.receipt(read.receipt()));
@@ -92,8 +92,8 @@ final class MemoryHandlers {
             throws InterruptedException {
         Region region = region(request);
         boolean local = request.isLocal();
-        Outcome.Done<T> read =
-                Replies.done(request, () -> local ? region.getAcquire(type, offset) : region.getVolatile(type, offset));
+        Outcome.Done<T> read = Outcomes.done(
+                request, () -> local ? region.getAcquire(type, offset) : region.getVolatile(type, offset));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("receipt", GroupJson.receipt(read.receipt()));
         facts.put("value", read.value());
@@ -109,7 +109,7 @@ final class MemoryHandlers {
         }
         byte[] bytes = fields.bytes();
         return ApiResponse.acked(
-                Replies.done(request, () -> region.setVolatile(offset, bytes)).receipt(), Map.of());
+                Outcomes.done(request, () -> region.setVolatile(offset, bytes)).receipt(), Map.of());
     }
 
     private static <T> ApiResponse put(ApiRequest request, NumberType<T> type, JsonFields fields)
@@ -118,7 +118,7 @@ final class MemoryHandlers {
         long offset = fields.number("offset");
         T value = value(type, fields, "value");
         return ApiResponse.acked(
-                Replies.done(request, () -> region.setVolatile(type, offset, value))
+                Outcomes.done(request, () -> region.setVolatile(type, offset, value))
                         .receipt(),
                 Map.of());
     }
@@ -133,7 +133,7 @@ final class MemoryHandlers {
         long offset = fields.number("offset");
         T expected = value(type, fields, "expected");
         T value = value(type, fields, "value");
-        Outcome.Done<T> before = Replies.done(request, () -> region.compareAndExchange(type, offset, expected, value));
+        Outcome.Done<T> before = Outcomes.done(request, () -> region.compareAndExchange(type, offset, expected, value));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("swapped", type.bits(before.value()) == type.bits(expected));
         facts.put("before", before.value());
@@ -149,7 +149,7 @@ final class MemoryHandlers {
         Region region = region(request);
         long offset = fields.number("offset");
         T value = value(type, fields, "value");
-        Outcome.Done<T> before = Replies.done(request, () -> region.getAndAdd(type, offset, value));
+        Outcome.Done<T> before = Outcomes.done(request, () -> region.getAndAdd(type, offset, value));
         return ApiResponse.acked(before.receipt(), Map.of("before", before.value()));
     }
 

@@ -185,7 +185,7 @@ public final class DatabaseCommands {
         }
 
         <T> T answer(CompletableFuture<T> future) throws InterruptedException {
-            return Replies.done(arguments, future).value();
+            return Outcomes.done(arguments, future).value();
         }
     }
 }

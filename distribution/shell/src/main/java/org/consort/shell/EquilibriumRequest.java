@@ -104,6 +104,6 @@ record EquilibriumRequest(Arguments arguments, List<String> words, Equilibrium e
     }
 
     <T> Outcome.Done<T> answer(CompletableFuture<T> future) throws InterruptedException {
-        return Replies.done(arguments, future);
+        return Outcomes.done(arguments, future);
     }
 }

@@ -73,6 +73,6 @@ record MemoryRequest(Arguments arguments, List<String> words, Memory memory) {
     }
 
     <T> Outcome.Done<T> answer(CompletableFuture<T> future) throws InterruptedException {
-        return Replies.done(arguments, future);
+        return Outcomes.done(arguments, future);
     }
 }

@@ -66,6 +66,10 @@ final class StackCommand {
                             + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
         }
         Outcome<StackChangeResult> outcome = change(group, stack, arguments.number("--wait", 30));
+        return report(group, stack, outcome);
+    }
+
+    private TextTable report(Group group, ProtocolStack stack, Outcome<StackChangeResult> outcome) {
         if (outcome instanceof Outcome.Done<StackChangeResult> done) {
             StackChangeResult changed = done.value();
             return arguments.has("--force")

@@ -62,7 +62,7 @@ final class JobTable {
                 .thenCompose(jobs -> Outcome.of(database.create(OUTPUT)))
                 .thenApply(output -> {
                     if (!isThere()) {
-                        DatabaseReplies.orThrow(output);
+                        DatabaseOutcomes.orThrow(output);
                     }
                     return this;
                 });
@@ -191,7 +191,7 @@ final class JobTable {
     }
 
     private static Job written(Outcome<Job> reply) {
-        Job job = DatabaseReplies.orThrow(reply);
+        Job job = DatabaseOutcomes.orThrow(reply);
         return reply instanceof Outcome.Done<Job> done
                 ? JobLifecycle.written(job, done.receipt().index())
                 : job;
@@ -202,7 +202,7 @@ final class JobTable {
         return prepared()
                 .thenCompose(made -> Outcome.of(database.linearizableSnapshot()))
                 .thenApplyAsync(reply -> {
-                    try (DatabaseSnapshot reading = DatabaseReplies.orThrow(reply)) {
+                    try (DatabaseSnapshot reading = DatabaseOutcomes.orThrow(reply)) {
                         return look.apply(reading);
                     }
                 });

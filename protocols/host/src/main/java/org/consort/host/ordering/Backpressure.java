@@ -85,6 +85,7 @@ public final class Backpressure {
 
     /** Called at every tick. Repeats the notice while this member lags, since one may be lost. */
     public void tick(long nowNanos) {
+        callbacks.warnIfBlocked(nowNanos);
         look(nowNanos);
         if (!lagging) {
             return;

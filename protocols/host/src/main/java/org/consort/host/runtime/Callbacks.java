@@ -1,6 +1,7 @@
 package org.consort.host.runtime;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.spi.CallbackFuture;
@@ -16,6 +17,7 @@ public final class Callbacks {
 
     private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
     private static final int TASK_BYTES = 128;
+    private static final long BLOCKED_SECONDS = 10;
 
     private final TaskExecutor executor;
     private final String group;
@@ -25,6 +27,9 @@ public final class Callbacks {
     private final AtomicLong done = new AtomicLong();
     private final Runnable waitCheck = this::checkMayWait;
     private volatile @Nullable Thread runner;
+    private long watchedTask = -1;
+    private long watchedSinceNanos;
+    private boolean warned;
 
     public Callbacks(String group, TaskExecutor executor, long limitBytes) {
         this.group = group;
@@ -83,6 +88,36 @@ public final class Callbacks {
     /** Whether a callback runs on this thread now. */
     public boolean isCurrentThread() {
         return Thread.currentThread().equals(runner);
+    }
+
+    /**
+     * Logs where a callback is if it has been running for long, once for each callback. This finds the waits that futures can't detect, such as one
+     * for {@link CompletableFuture#allOf}.
+     *
+     * @return whether it has logged
+     */
+    public synchronized boolean warnIfBlocked(long nowNanos) {
+        Thread thread = runner;
+        long task = thread == null ? -1 : done.get();
+        if (thread == null || task != watchedTask) {
+            watchedTask = task;
+            watchedSinceNanos = nowNanos;
+            warned = false;
+            return false;
+        }
+        if (warned || nowNanos - watchedSinceNanos < TimeUnit.SECONDS.toNanos(BLOCKED_SECONDS)) {
+            return false;
+        }
+        warned = true;
+        Throwable where = new Throwable("the callback is here");
+        where.setStackTrace(thread.getStackTrace());
+        LOG.warn(
+                "CONSORT-H103 group={} a callback has been running for {} s, and the group's futures and listeners wait for it."
+                        + " If it waits for a future, use thenAccept or thenCompose instead",
+                group,
+                BLOCKED_SECONDS,
+                where);
+        return true;
     }
 
     private void run(Runnable task, long cost) {

@@ -8,9 +8,9 @@ import org.consort.database.DatabaseError;
 import org.consort.scheduler.SchedulerError;
 
 /** Translates failures of the database for callers of the scheduler. */
-final class DatabaseReplies {
+final class DatabaseOutcomes {
 
-    private DatabaseReplies() {}
+    private DatabaseOutcomes() {}
 
     /**
      * Returns the result of a request to the database.

@@ -6,9 +6,9 @@ import org.consort.ConsortException;
 import org.consort.Outcome;
 
 /** Waits for the outcomes of requests, and turns failures into problems. */
-final class Replies {
+final class Outcomes {
 
-    private Replies() {}
+    private Outcomes() {}
 
     /**
      * Returns the result of a request, with its receipt.
@@ -41,7 +41,7 @@ final class Replies {
         try {
             return request.ask(question);
         } catch (ConsortException e) {
-            return Replies.<T>done(e.outcome()).value();
+            return Outcomes.<T>done(e.outcome()).value();
         }
     }
 }

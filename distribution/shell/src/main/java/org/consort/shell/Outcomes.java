@@ -7,11 +7,11 @@ import java.util.concurrent.TimeoutException;
 import org.consort.Outcome;
 
 /** Waits for the outcomes of requests. */
-final class Replies {
+final class Outcomes {
 
     private static final int SECONDS = 30;
 
-    private Replies() {}
+    private Outcomes() {}
 
     /**
      * Returns the result, with its receipt. Waits at most for the time of {@code --wait}.

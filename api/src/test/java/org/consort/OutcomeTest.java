@@ -1,0 +1,137 @@
+package org.consort;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.consort.Outcome.Reason;
+import org.consort.database.DatabaseError;
+import org.consort.spi.ValueFuture;
+import org.junit.jupiter.api.Test;
+
+/** Outcomes and exceptions are two forms of the same information. */
+class OutcomeTest {
+
+    private static final Receipt RECEIPT = new Receipt(1, 5);
+    private static final IOException CAUSE = new IOException("the cause");
+    private static final List<Outcome.Failure<String>> FAILURES = List.of(
+            new Outcome.NotExecuted<>(Reason.TOO_LARGE, "too large", Optional.of(CAUSE)),
+            new Outcome.Rejected<>(DatabaseError.BODY_FAILED, "it threw", Optional.of(CAUSE)),
+            new Outcome.Unknown<>("the node left", Optional.of(CAUSE)));
+
+    private final CompletableFuture<Outcome<String>> source = new CompletableFuture<>();
+    private final CompletableFuture<String> view = ValueFuture.of(source);
+
+    @Test
+    void a_future_completes_with_the_value_and_its_outcome_has_the_receipt() {
+        source.complete(new Outcome.Done<>(RECEIPT, "value"));
+
+        assertEquals("value", view.join());
+        assertEquals(new Outcome.Done<>(RECEIPT, "value"), Outcome.of(view).join());
+        assertEquals(
+                new Outcome.Done<>(Receipt.NONE, 5),
+                Outcome.of(view.thenApply(String::length)).join());
+        assertEquals(
+                new Outcome.Done<>(RECEIPT, RECEIPT),
+                Outcome.of(CompletableFuture.completedFuture(RECEIPT)).join());
+    }
+
+    @Test
+    void each_failure_becomes_an_exception_and_the_same_failure_again() {
+        for (Outcome.Failure<String> failure : FAILURES) {
+            CompletableFuture<String> failed = ValueFuture.of(CompletableFuture.completedFuture(failure));
+
+            Throwable thrown =
+                    assertThrows(CompletionException.class, failed::join).getCause();
+            assertEquals(
+                    failure, assertInstanceOf(ConsortException.class, thrown).outcome());
+            assertSame(CAUSE, thrown.getCause());
+            assertEquals(failure, Outcome.of(failed).join());
+            assertEquals(failure, Outcome.of(failed.thenApply(String::trim)).join());
+        }
+    }
+
+    @Test
+    void other_exceptions_are_not_outcomes() {
+        CompletableFuture<Outcome<String>> outcome = Outcome.of(CompletableFuture.failedFuture(CAUSE));
+
+        assertSame(CAUSE, assertThrows(CompletionException.class, outcome::join).getCause());
+    }
+
+    @Test
+    void only_busy_has_no_stack_trace() {
+        for (Reason reason : Reason.values()) {
+            assertEquals(
+                    reason == Reason.BUSY,
+                    new NotExecutedException(reason, "").getStackTrace().length == 0,
+                    reason.name());
+        }
+    }
+
+    @Test
+    void a_handler_gets_busy_without_a_wrapper() {
+        source.complete(new Outcome.NotExecuted<>(Reason.BUSY, "full"));
+
+        assertInstanceOf(
+                NotExecutedException.class,
+                view.handle((value, thrown) -> thrown).join());
+    }
+
+    @Test
+    void a_retry_makes_sense_if_the_reason_is_temporary() {
+        assertEquals(
+                List.of(Reason.BUSY, Reason.BLOCKED, Reason.NOT_A_MEMBER),
+                Arrays.stream(Reason.values())
+                        .filter(reason -> new NotExecutedException(reason, "").isRetryable())
+                        .toList());
+    }
+
+    @Test
+    void a_model_learns_that_its_user_has_cancelled() {
+        assertTrue(view.cancel(false));
+
+        assertTrue(view.isCancelled() && source.isCancelled());
+        assertFalse(source.complete(new Outcome.Done<>(RECEIPT, "a lock")));
+    }
+
+    @Test
+    void a_model_learns_that_its_user_has_timed_out() {
+        Throwable thrown = view.orTimeout(1, TimeUnit.NANOSECONDS)
+                .handle((value, failure) -> failure)
+                .join();
+
+        assertInstanceOf(TimeoutException.class, thrown);
+        assertFalse(source.complete(new Outcome.Done<>(RECEIPT, "a lock")));
+    }
+
+    @Test
+    void a_user_who_cancels_too_late_has_the_result() {
+        // The stage that was added last runs first, before the view is updated.
+        CompletableFuture<Boolean> hasResult = source.thenApply(granted -> !view.cancel(false) && view.isDone());
+
+        source.complete(new Outcome.Done<>(RECEIPT, "a lock"));
+
+        assertTrue(hasResult.join());
+        assertEquals("a lock", view.join());
+    }
+
+    @Test
+    void cancelling_the_outcome_cancels_the_request() {
+        for (CompletableFuture<String> request : List.of(view, new CompletableFuture<String>())) {
+            Outcome.of(request).cancel(false);
+
+            assertTrue(request.isCancelled());
+        }
+    }
+}
