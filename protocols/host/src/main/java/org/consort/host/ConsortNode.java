@@ -252,20 +252,20 @@ public final class ConsortNode implements Node {
      *
      * @return true when the module may be removed; false if the node has to leave the group first
      */
-    public static CompletableFuture<Boolean> goes(Group group, Object module) {
+    public static CompletableFuture<Boolean> moduleRemoving(Group group, Object module) {
         return group instanceof HostedGroup hosted
-                ? hosted.updates().goes(module)
+                ? hosted.updates().moduleRemoving(module)
                 : CompletableFuture.completedFuture(false);
     }
 
     /**
-     * A module was added that a group may have been waiting for since {@link #goes}.
+     * A module was added that a group may have been waiting for since {@link #moduleRemoving}.
      *
      * @return false if the group can't continue with it in place, so that the node has to leave the group and join it again
      */
-    public static CompletableFuture<Boolean> comes(Group group, Object module) {
+    public static CompletableFuture<Boolean> moduleAdded(Group group, Object module) {
         return group instanceof HostedGroup hosted
-                ? hosted.updates().comes(module)
+                ? hosted.updates().moduleAdded(module)
                 : CompletableFuture.completedFuture(true);
     }
 
@@ -275,7 +275,7 @@ public final class ConsortNode implements Node {
      * @throws IllegalArgumentException if one of them is no address
      */
     public static void seeds(Group group, List<String> seeds) {
-        SeedSources.fault(seeds).ifPresent(fault -> {
+        SeedSources.syntaxError(seeds).ifPresent(fault -> {
             throw new IllegalArgumentException("group " + group.name() + ": " + fault);
         });
         if (group instanceof HostedGroup hosted) {

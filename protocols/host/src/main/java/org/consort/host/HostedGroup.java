@@ -129,7 +129,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
             end("left before it had joined");
             return;
         }
-        if (updates.delay(() -> openMember(learned))) {
+        if (updates.delayStart(() -> openMember(learned))) {
             return;
         }
         String on = status.transport();
@@ -141,7 +141,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
                     new CrossThreadHandler(new MemberChannelHandler(host, this, own, learned)));
         } catch (RuntimeException e) {
             if (!host.modules().openTransports(SecurityLevel.security(on)).containsKey(on)) {
-                status.runsOn(host.path());
+                status.setTransport(host.path());
             }
             // Most often, the channel of the previous incarnation is not quite closed yet.
             status.state(State.JOINING, "the transport opens no channel: " + e.getMessage() + "; trying again");
@@ -168,7 +168,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
         if (leaving) {
             begun.leave();
         } else {
-            updates.check(begun.context());
+            updates.endIfModuleMissing(begun.context());
         }
     }
 
@@ -181,12 +181,12 @@ final class HostedGroup implements Group, LocalMember.Owner {
             case LEFT -> end(why);
             case FAILED -> end(why + ". This node stays out of the group until it is restarted, or joins again");
             case EXCLUDED -> {
-                host.exclusions().fell(self().name(), nowNanos);
+                host.exclusions().recordFailure(self().name(), nowNanos);
                 rejoin(why, learned, 0);
             }
             case DIVERGED, RENEWED, MOVED -> rejoin(why, learned, 0);
             case EJECTED -> {
-                ejections.fell(self().name(), nowNanos);
+                ejections.recordFailure(self().name(), nowNanos);
                 rejoin(why, learned, ejections.waitNanos(self().name(), nowNanos));
             }
         }
@@ -348,7 +348,9 @@ final class HostedGroup implements Group, LocalMember.Owner {
 
     private CompletableFuture<Receipt> submit(int target, ByteBuffer payload, Delivery level) {
         LocalMember to = local;
-        return to == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : to.submit(target, payload, level);
+        return to == null || !status.hasJoined()
+                ? ValueFuture.failed(notAMember())
+                : to.submissions().submitMessage(target, payload, level);
     }
 
     @Override

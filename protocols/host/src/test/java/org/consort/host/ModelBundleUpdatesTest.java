@@ -23,14 +23,14 @@ class ModelBundleUpdatesTest {
     private final TestCluster cluster = new TestCluster("a", "b", "c");
 
     private boolean take(String name) {
-        return cluster.replaced(ConsortNode.goes(
+        return cluster.replaced(ConsortNode.moduleRemoving(
                 cluster.group(name), cluster.modules.get(name).models.remove(0)));
     }
 
     private boolean bring(String name) {
         ModelFactory next = new HistoryModel.Factory();
         cluster.modules.get(name).models.add(next);
-        return cluster.replaced(ConsortNode.comes(cluster.group(name), next));
+        return cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), next));
     }
 
     private static boolean wasBusy(CompletableFuture<Outcome<ByteBuffer>> outcome) {

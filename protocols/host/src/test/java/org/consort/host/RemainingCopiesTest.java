@@ -70,7 +70,7 @@ class RemainingCopiesTest {
             confirm("c", ALL);
             confirm("b", remembered);
             assertEquals(false, copies.noOtherNodeHasState(), "b remembers " + remembered);
-            assertEquals(Set.of("b"), copies.forgetful());
+            assertEquals(Set.of("b"), copies.withoutFiles());
         }
     }
 

@@ -22,7 +22,7 @@ class TransportBundleUpdateTest {
 
     private boolean take(String name) {
         Transport old = cluster.modules.get(name).transport("test");
-        boolean gone = cluster.replaced(ConsortNode.goes(cluster.group(name), old));
+        boolean gone = cluster.replaced(ConsortNode.moduleRemoving(cluster.group(name), old));
         old.close();
         return gone;
     }
@@ -30,7 +30,7 @@ class TransportBundleUpdateTest {
     private boolean bring(String name) {
         Transport next = new TestTransport(cluster.network, "test", "at-" + name);
         cluster.modules.get(name).transports.put("test", next);
-        return cluster.replaced(ConsortNode.comes(cluster.group(name), next));
+        return cluster.replaced(ConsortNode.moduleAdded(cluster.group(name), next));
     }
 
     /** Without load: the sequencer of these tests loses for good what a broken link loses. The simulator and the containers have real protocols. */
@@ -122,7 +122,7 @@ class TransportBundleUpdateTest {
         cluster.network.run(4_500);
         cluster.network.cutBoth("at-b", "at-c");
         Transport old = cluster.modules.get("b").transport("test");
-        CompletableFuture<Boolean> gone = ConsortNode.goes(cluster.group("b"), old);
+        CompletableFuture<Boolean> gone = ConsortNode.moduleRemoving(cluster.group("b"), old);
         cluster.network.run(1_000);
         cluster.network.heal();
         assertTrue(cluster.replaced(gone));
@@ -141,6 +141,6 @@ class TransportBundleUpdateTest {
 
         Transport moved = new TestTransport(cluster.network, "test", "at-z");
         cluster.modules.get("b").transports.put("test", moved);
-        assertFalse(cluster.replaced(ConsortNode.comes(cluster.group("b"), moved)));
+        assertFalse(cluster.replaced(ConsortNode.moduleAdded(cluster.group("b"), moved)));
     }
 }

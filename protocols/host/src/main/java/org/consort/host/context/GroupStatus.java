@@ -106,7 +106,7 @@ public final class GroupStatus {
 
     /** The member has ended. */
     public void ended(long nowNanos) {
-        blocked.turn(false, "", nowNanos);
+        blocked.setBlocked(false, "", nowNanos);
         member = null;
     }
 
@@ -140,7 +140,7 @@ public final class GroupStatus {
     }
 
     /** The next incarnation looks for the group on this transport. */
-    public void runsOn(String other) {
+    public void setTransport(String other) {
         if (!transport.equals(other)) {
             LOG.info("group={} transport={} instead-of={}", name, other, transport);
         }
@@ -149,7 +149,7 @@ public final class GroupStatus {
 
     /** The members of the view are reached over another transport from now on. */
     public void moved(View same, String over) {
-        runsOn(over);
+        setTransport(over);
         view = same;
     }
 
@@ -168,7 +168,7 @@ public final class GroupStatus {
         status = new Status(state, why);
         MemberExecutor clock = member;
         if (clock != null) {
-            blocked.turn(state == State.BLOCKED, why, clock.nowNanos());
+            blocked.setBlocked(state == State.BLOCKED, why, clock.nowNanos());
         }
         if (before != state || state == State.ACTIVE && !same) {
             callbacks.execute(() -> listeners.state(state, why));

@@ -133,7 +133,7 @@ public record HostSettings(
 
     private static int foundQuorum(Settings settings, GroupSettings group, Found found) {
         int quorum = (int) settings.number("found.quorum", 0, 0, 256);
-        Optional<String> fault = SeedSources.fault(group.seeds());
+        Optional<String> fault = SeedSources.syntaxError(group.seeds());
         boolean needed = SeedSources.looksUp(group.seeds()) && found == Found.AUTO;
         if (fault.isPresent()) {
             throw new IllegalArgumentException("group " + group.name() + ": " + fault.get());

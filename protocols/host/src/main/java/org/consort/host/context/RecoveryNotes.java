@@ -20,7 +20,7 @@ public final class RecoveryNotes {
     private final Map<String, Long> tried = new HashMap<>();
     private long latestIncarnation;
     private volatile boolean setAside;
-    private volatile boolean forgetful;
+    private volatile boolean lastViewUnreadable;
     private volatile Set<String> others = Set.of();
     private volatile Set<String> remembered = Set.of();
     private volatile String refusal = "";
@@ -32,7 +32,7 @@ public final class RecoveryNotes {
     private record Further(long epoch, String transport) {}
 
     /** The next incarnation has to be greater than this one, whatever the clock says. */
-    public void exceed(long incarnation) {
+    public void noteIncarnation(long incarnation) {
         latestIncarnation = Math.max(latestIncarnation, incarnation);
     }
 
@@ -69,7 +69,7 @@ public final class RecoveryNotes {
     }
 
     /** This node left these others in good order, or knows that it was in no group yet: then it names only itself. */
-    public void remembers(Collection<String> names) {
+    public void remember(Collection<String> names) {
         remembered = Set.copyOf(names);
     }
 
@@ -97,13 +97,13 @@ public final class RecoveryNotes {
     }
 
     /** Whether the last view that this node has on disk can't be read. Then it can't know who may have the group's state. */
-    public void forgets(boolean so) {
-        forgetful = so;
+    public void lastViewUnreadable(boolean so) {
+        lastViewUnreadable = so;
     }
 
-    /** See {@link #forgets}. */
-    public boolean isForgetful() {
-        return forgetful;
+    /** See {@link #lastViewUnreadable}. */
+    public boolean isLastViewUnreadable() {
+        return lastViewUnreadable;
     }
 
     /**
@@ -135,7 +135,7 @@ public final class RecoveryNotes {
      * The incarnation that asked last ends only to look for the group over another transport. The answer that it got holds for the next
      * one, too.
      */
-    public void moves() {
+    public void keepForRedirect() {
         without = taken;
     }
 
@@ -157,7 +157,7 @@ public final class RecoveryNotes {
     /**
      * Whether a node whose own log ends with this epoch has to look for the group on this transport, whatever transport that epoch ran on.
      */
-    public boolean isToldOf(long epoch, String transport) {
+    public boolean isRedirectedTo(long epoch, String transport) {
         Further known = further;
         return epoch <= known.epoch() && transport.equals(known.transport());
     }
@@ -168,7 +168,7 @@ public final class RecoveryNotes {
      *
      * @param line of the log; 0 for none
      */
-    public static Optional<String> clash(long line, long other, String where) {
+    public static Optional<String> lineConflict(long line, long other, String where) {
         int forces = View.forces(other);
         return line == 0 || line == other || forces > 0 && forces >= View.forces(line)
                 ? Optional.empty()

@@ -25,7 +25,7 @@ public final class RejoinBackoff {
     }
 
     /** A member has left a view, and not voluntarily. */
-    public void fell(String name, long nowNanos) {
+    public void recordFailure(String name, long nowNanos) {
         Fall last = falls.get(name);
         int times = last == null || forgiven(last, nowNanos) ? 1 : last.times() + 1;
         for (Map.Entry<String, Fall> each : List.copyOf(falls.entrySet())) {

@@ -22,7 +22,7 @@ public final class SeedSources {
     }
 
     /** What is wrong with one of these seeds. */
-    public static Optional<String> fault(List<String> seeds) {
+    public static Optional<String> syntaxError(List<String> seeds) {
         for (String seed : seeds) {
             Matcher source = SOURCE.matcher(seed);
             if (!source.matches()) {

@@ -39,7 +39,7 @@ public final class Discovery {
     }
 
     /** An operator has changed the seeds while this node is in the group. */
-    public void follow(List<String> changed) {
+    public void changeSeeds(List<String> changed) {
         seeds = changed;
         looksUp = SeedSources.looksUp(changed);
         found = Optional.empty();
@@ -53,7 +53,7 @@ public final class Discovery {
     /** Whether the sources have answered, even if without any address. If not, a lookup starts. */
     boolean isReady() {
         if (looksUp && found.isEmpty()) {
-            look();
+            startLookup();
             return false;
         }
         return true;
@@ -64,7 +64,7 @@ public final class Discovery {
         if (!looksUp) {
             return seeds;
         }
-        look();
+        startLookup();
         return found.map(Found::addresses).orElse(List.of());
     }
 
@@ -73,7 +73,7 @@ public final class Discovery {
         return found.map(Found::missing).orElse(Map.of());
     }
 
-    private void look() {
+    private void startLookup() {
         if (looking) {
             return;
         }
@@ -100,7 +100,8 @@ public final class Discovery {
                 continue;
             }
             try {
-                List<String> given = source.group(2).equals("dns") ? named(source.group(3)) : listed(source.group(3));
+                List<String> given =
+                        source.group(2).equals("dns") ? resolve(source.group(3)) : readFile(source.group(3));
                 given.forEach(address -> addresses.add(source.group(1) + address));
             } catch (IOException e) {
                 missing.put(seed, reason(e));
@@ -112,7 +113,7 @@ public final class Discovery {
         return new Found(addresses.stream().distinct().toList(), missing);
     }
 
-    private List<String> named(String nameAndPort) throws IOException {
+    private List<String> resolve(String nameAndPort) throws IOException {
         int colon = nameAndPort.lastIndexOf(':');
         String port = nameAndPort.substring(colon);
         return context.environment().addressesOf(nameAndPort.substring(0, colon)).stream()
@@ -120,7 +121,7 @@ public final class Discovery {
                 .toList();
     }
 
-    private static List<String> listed(String path) throws IOException {
+    private static List<String> readFile(String path) throws IOException {
         Path file = Path.of(path);
         if (Files.size(file) > FILE_LIMIT_BYTES) {
             throw new IOException("the file is larger than " + FILE_LIMIT_BYTES + " bytes");

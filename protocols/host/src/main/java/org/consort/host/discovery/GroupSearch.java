@@ -64,7 +64,7 @@ public final class GroupSearch {
         if (!discovery.looksUp()) {
             lookUp();
         }
-        learned.forEach(address -> seeds.learn(known(address)));
+        learned.forEach(address -> seeds.learn(normalize(address)));
     }
 
     /** What is known about each address. */
@@ -108,14 +108,14 @@ public final class GroupSearch {
     private void greet(Seed seed) {
         TransportAddress address = addressOf(seed);
         if (!paths.greet(address)) {
-            seed.stands(Status.SILENT, "this node has no open transport '" + address.transport() + "'");
+            seed.update(Status.SILENT, "this node has no open transport '" + address.transport() + "'");
         }
     }
 
     private void giveUpOnSilent() {
         for (Seed seed : seeds.all()) {
             if (seed.status == Status.OPEN || seed.status == Status.FOUND) {
-                seed.stands(
+                seed.update(
                         Status.SILENT,
                         "no answer in time" + seed.id.map(id -> " from " + id).orElse(""));
             }
@@ -126,10 +126,10 @@ public final class GroupSearch {
         String seedAddress = path.address(address).seenFrom(paths.main().transport);
         seeds.at(seedAddress).ifPresent(seed -> {
             if (seed.status == Status.OPEN && stalledSponsors.contains(id)) {
-                seed.stands(Status.TURNED_AWAY, "the state transfer from " + id + " made no progress");
+                seed.update(Status.TURNED_AWAY, "the state transfer from " + id + " made no progress");
             } else if (seed.status == Status.OPEN) {
                 seed.id = Optional.of(id);
-                seed.stands(Status.FOUND, id + " was found there");
+                seed.update(Status.FOUND, id + " was found there");
                 // A group admits joiners only on the network path that it runs on. A node that was met there is not
                 // asked over another path.
                 boolean isAside = path != paths.main() && peers.isReachedOver(paths.main(), id);
@@ -166,7 +166,7 @@ public final class GroupSearch {
 
     private Optional<Seed> due(Seed seed, long nowNanos) {
         if (nowNanos >= askedUntilNanos) {
-            seed.stands(Status.SILENT, seed.id.orElseThrow() + " was asked and did not answer");
+            seed.update(Status.SILENT, seed.id.orElseThrow() + " was asked and did not answer");
         } else if (nowNanos >= askAgainNanos) {
             // The other side has to link back before it can answer, and the request or the response may be lost.
             askAgainNanos = nowNanos + retryNanos / 4;
@@ -209,7 +209,7 @@ public final class GroupSearch {
     }
 
     /** The next round begins as soon as possible. */
-    public void hurry(long nowNanos) {
+    public void beginSoon(long nowNanos) {
         nextRoundNanos = Math.min(nextRoundNanos, nowNanos);
     }
 
@@ -228,7 +228,7 @@ public final class GroupSearch {
 
     /** Adds the address of a node that may have the group's state, as this node or another one remembers. */
     public void seek(String address) {
-        seeds.seek(known(address)).filter(made -> inRound).ifPresent(this::greet);
+        seeds.seek(normalize(address)).filter(made -> inRound).ifPresent(this::greet);
     }
 
     /** Adds an address where the group may be. */
@@ -237,12 +237,12 @@ public final class GroupSearch {
     }
 
     /** Looks at the addresses that it names, too. */
-    public void follow(JoinResponse response) {
+    public void learnFrom(JoinResponse response) {
         boolean isFromMember = !response.transport().isEmpty();
         if (!isFromMember && !discovery.looksUp()) {
             response.addresses().forEach(this::seek);
         } else {
-            response.addresses().forEach(address -> learn(known(address)));
+            response.addresses().forEach(address -> learn(normalize(address)));
         }
     }
 
@@ -254,7 +254,7 @@ public final class GroupSearch {
     public List<String> met(Member asking) {
         List<String> others = discovery.looksUp()
                 ? addresses()
-                : seeds.sought().map(seed -> addressOf(seed).toString()).toList();
+                : seeds.responsive().map(seed -> addressOf(seed).toString()).toList();
         for (TransportAddress address : TransportAddress.of(asking)) {
             String seedAddress = address.seenFrom(paths.main().transport);
             if (discovery.looksUp()) {
@@ -269,7 +269,7 @@ public final class GroupSearch {
 
     /** Addresses where the group may be, for other nodes and later incarnations. */
     public List<String> addresses() {
-        return seeds.vouchedFor().map(seed -> addressOf(seed).toString()).toList();
+        return seeds.shareable().map(seed -> addressOf(seed).toString()).toList();
     }
 
     /** The same with those of nodes that were silent. */
@@ -278,12 +278,13 @@ public final class GroupSearch {
     }
 
     private void lookUp() {
-        List<String> addresses = discovery.addresses().stream().map(this::known).toList();
+        List<String> addresses =
+                discovery.addresses().stream().map(this::normalize).toList();
         seeds.configure(addresses, discovery.missing());
     }
 
     /** An address as it is written here: without the name of the transport if that is the main one. */
-    private String known(String address) {
+    private String normalize(String address) {
         return paths.address(address).seenFrom(paths.main().transport);
     }
 

@@ -72,7 +72,7 @@ public final class Seeds {
             return missed >= ROUNDS_UNTIL_GONE;
         }
 
-        public void stands(Status now, String because) {
+        public void update(Status now, String because) {
             missed = now == Status.SILENT || now == Status.NOBODY ? missed + 1 : 0;
             status = now;
             why = because;
@@ -154,7 +154,7 @@ public final class Seeds {
     }
 
     /** Those that were not silent when last asked. */
-    Stream<Seed> sought() {
+    Stream<Seed> responsive() {
         return all.values().stream().filter(seed -> seed.missed == 0);
     }
 
@@ -166,7 +166,7 @@ public final class Seeds {
      * Those that others should hear of: configured here, or not silent when last asked. If nodes told each other of further ones, they
      * would never forget the address of a node that is gone.
      */
-    Stream<Seed> vouchedFor() {
+    Stream<Seed> shareable() {
         return all.values().stream().filter(seed -> seed.missed == 0 || configured.contains(seed.address));
     }
 
@@ -202,16 +202,16 @@ public final class Seeds {
     void refused(String address, Refusal refusal, String why) {
         at(address).ifPresent(seed -> {
             switch (refusal) {
-                case NOBODY -> seed.stands(Status.NOBODY, "nobody there");
-                case NO_SUCH_GROUP -> seed.stands(Status.NOT_IN, "a node that takes no part in this group");
+                case NOBODY -> seed.update(Status.NOBODY, "nobody there");
+                case NO_SUCH_GROUP -> seed.update(Status.NOT_IN, "a node that takes no part in this group");
                 case SELF -> {
-                    seed.stands(Status.SELF, "this node");
+                    seed.update(Status.SELF, "this node");
                     seed.isThisNode = true;
                 }
                 case SAME_NAME ->
-                    seed.stands(Status.TURNED_AWAY, "a node with this node's own name: give each a name of its own");
+                    seed.update(Status.TURNED_AWAY, "a node with this node's own name: give each a name of its own");
                 case SILENT, OTHER_MEMBER, INCOMPATIBLE, DENIED, NO_ADDRESS -> {
-                    seed.stands(Status.SILENT, why);
+                    seed.update(Status.SILENT, why);
                     seed.remedy = remedy(refusal);
                 }
             }

@@ -49,7 +49,7 @@ public interface EpochListener {
      *
      * @param continues whether the records of the previous epoch are still needed
      */
-    default Optional<EpochLog> keeps(ResolvedStack stack, Protocol machine, boolean continues) {
+    default Optional<EpochLog> openLog(ResolvedStack stack, Protocol machine, boolean continues) {
         return Optional.empty();
     }
 }

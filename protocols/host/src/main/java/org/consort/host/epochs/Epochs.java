@@ -162,7 +162,8 @@ public final class Epochs {
     }
 
     private void start(Epoch epoch, EpochStart handover, boolean continues, long nowNanos) {
-        epoch.epochLog = listener.keeps(epoch.stack, epoch.machine(), continues).orElse(null);
+        epoch.epochLog =
+                listener.openLog(epoch.stack, epoch.machine(), continues).orElse(null);
         epoch.machine().start(handover, nowNanos);
     }
 

@@ -63,9 +63,9 @@ public final class ProtocolDriver implements MembershipListener {
     }
 
     /** Tells a machine that has just begun which links are up. {@link #replayEarly} has to follow. */
-    private void tellLinks(long now) {
+    private void reportLinks(long now) {
         for (Peer peer : peers.members()) {
-            if (peer.toldUp) {
+            if (peer.reportedUp) {
                 epochs.protocol().orElseThrow().linkUp(peer.id, now);
             }
         }
@@ -76,7 +76,7 @@ public final class ProtocolDriver implements MembershipListener {
         early.replay(this::earlyFrame);
         for (Peer peer : List.copyOf(peers.members())) {
             if (context.phase() == Phase.MEMBER) {
-                tellGone(peer, epochs.protocol().orElseThrow(), now);
+                reportFailures(peer, epochs.protocol().orElseThrow(), now);
             }
         }
     }
@@ -89,17 +89,17 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    private static void tellGone(Peer peer, Protocol machine, long now) {
-        if (peer.toldSuspect) {
+    private static void reportFailures(Peer peer, Protocol machine, long now) {
+        if (peer.reportedSuspect) {
             machine.suspect(peer.id, true, now);
         }
-        if (peer.toldCrashed) {
+        if (peer.reportedCrashed) {
             machine.crashed(peer.id, now);
         }
-        if (peer.toldInContact) {
+        if (peer.reportedInContact) {
             machine.diedInContact(peer.id, now);
         }
-        if (peer.toldNeverEntered) {
+        if (peer.reportedNeverEntered) {
             machine.neverEntered(peer.id, now);
         }
     }
@@ -109,32 +109,32 @@ public final class ProtocolDriver implements MembershipListener {
         while (context.phase() == Phase.MEMBER && peers.takeDirty()) {
             for (Peer peer : List.copyOf(peers.all())) {
                 if (peer.member) {
-                    tell(peer, now);
+                    reportPeer(peer, now);
                 }
             }
         }
     }
 
-    private void tell(Peer peer, long now) {
-        if (peer.outUp != peer.toldUp) {
-            peer.toldUp = peer.outUp;
+    private void reportPeer(Peer peer, long now) {
+        if (peer.outUp != peer.reportedUp) {
+            peer.reportedUp = peer.outUp;
             epochs.link(peer.id, peer.path, peer.outUp, now);
         }
         boolean suspect = suspicions.suspects(peer, now);
-        if (suspect != peer.toldSuspect && peer.member) {
-            peer.toldSuspect = suspect;
+        if (suspect != peer.reportedSuspect && peer.member) {
+            peer.reportedSuspect = suspect;
             epochs.suspect(peer.id, suspect, now);
         }
-        if (peer.crashed && !peer.toldCrashed && peer.member) {
-            peer.toldCrashed = true;
+        if (peer.crashed && !peer.reportedCrashed && peer.member) {
+            peer.reportedCrashed = true;
             epochs.crashed(peer.id, now);
         }
-        if (peer.diedInContact && peer.toldCrashed && !peer.toldInContact && peer.member) {
-            peer.toldInContact = true;
+        if (peer.diedInContact && peer.reportedCrashed && !peer.reportedInContact && peer.member) {
+            peer.reportedInContact = true;
             epochs.diedInContact(peer.id, now);
         }
-        if (peer.hasNeverEntered() && peer.toldCrashed && !peer.toldNeverEntered && peer.member) {
-            peer.toldNeverEntered = true;
+        if (peer.hasNeverEntered() && peer.reportedCrashed && !peer.reportedNeverEntered && peer.member) {
+            peer.reportedNeverEntered = true;
             epochs.neverEntered(peer.id, now);
         }
     }
@@ -167,11 +167,11 @@ public final class ProtocolDriver implements MembershipListener {
 
     @Override
     public void epochBegan(View view, Cause cause) {
-        tellLinks(context.now());
+        reportLinks(context.now());
     }
 
     @Override
     public void protocolReplaced(View view) {
-        tellLinks(context.now());
+        reportLinks(context.now());
     }
 }

@@ -29,15 +29,15 @@ public final class StackValidator {
     }
 
     /** Why a group that runs on one stack in this view can't continue with another one at this node; empty if it can. */
-    public Optional<String> clash(ProtocolStack wanted, View view, ResolvedStack present) {
+    public Optional<String> refusal(ProtocolStack wanted, View view, ResolvedStack present) {
         Optional<ResolvedStack> found = stack(wanted, present.path());
         if (found.isEmpty() || modules.isGivenUp(wanted.protocol())) {
-            return Optional.of(lacks(wanted.protocol()));
+            return Optional.of(notInstalled(wanted.protocol()));
         }
         try {
             found.get().factory().validate(found.get().settings(), view);
             boolean keeps = present.factory().isDurable(present.settings());
-            return keeps && !keeps(found.get(), present)
+            return keeps && !isDurable(found.get(), present)
                     ? Optional.of("the group's log is on disk, and would be left behind there: a later start would"
                             + " take it for the newest; choose a stack with durable storage")
                     : Optional.empty();
@@ -47,13 +47,13 @@ public final class StackValidator {
     }
 
     /** The stand-in of a protocol that is being updated can't say whether it is durable: the next version stores records if the previous one did. */
-    private static boolean keeps(ResolvedStack next, ResolvedStack present) {
+    private static boolean isDurable(ResolvedStack next, ResolvedStack present) {
         boolean same = next.factory().type().equals(present.factory().type())
                 && next.settings().values().equals(present.settings().values());
         return next.factory().isDurable(next.settings()) || same && next.factory() instanceof ProtocolStandIn;
     }
 
-    private String lacks(String protocol) {
+    private String notInstalled(String protocol) {
         List<String> known = modules.protocolTypes();
         boolean isMistyped = known.stream().anyMatch(type -> NameSuggestions.distance(type, protocol) <= MISTYPED);
         return "it has no protocol '" + protocol + "', only " + known

@@ -43,7 +43,7 @@ public final class AdmissionPolicy implements MembershipListener {
 
     /** Why this node may not join until an operator changes something; empty if it may. */
     Optional<String> refusal(JoinRequest request, View view) {
-        Optional<String> lacking = otherLog(request).or(() -> lacking(request));
+        Optional<String> lacking = otherLog(request).or(() -> moduleMismatch(request));
         if (lacking.isPresent()) {
             return lacking;
         }
@@ -82,24 +82,24 @@ public final class AdmissionPolicy implements MembershipListener {
     @Override
     public void viewInstalled(View view, View before, List<String> lost) {
         for (String name : lost) {
-            backoff.fell(name, context.now());
+            backoff.recordFailure(name, context.now());
         }
     }
 
     /** Why the joiner's log on disk belongs to another group; empty if it does not. */
     Optional<String> otherLog(JoinRequest request) {
-        return RecoveryNotes.clash(request.line(), state.view().line(), "log-" + context.name());
+        return RecoveryNotes.lineConflict(request.line(), state.view().line(), "log-" + context.name());
     }
 
     /** What the joiner needs, but does not have, or has only in a version that the group does not understand. */
-    private Optional<String> lacking(JoinRequest request) {
+    private Optional<String> moduleMismatch(JoinRequest request) {
         ProtocolFactory protocol = state.stack().factory();
         Optional<ModuleVersion> joiners = ModuleVersion.find(protocol.type(), request.protocols());
         if (joiners.isEmpty()) {
             return Optional.of("the group runs on protocol '" + protocol.type() + "'; the joiner has "
                     + request.protocols() + ": install it there");
         }
-        Optional<String> clash = joiners.get().clash("the joiner's protocol", protocol.wire());
+        Optional<String> clash = joiners.get().mismatch("the joiner's protocol", protocol.wire());
         if (clash.isPresent()) {
             return clash;
         }
@@ -113,7 +113,7 @@ public final class AdmissionPolicy implements MembershipListener {
         return models.versions().stream()
                 .map(ModuleVersion::parse)
                 .flatMap(own -> ModuleVersion.find(own.name(), request.abstractions()).stream()
-                        .flatMap(its -> its.clash("the joiner's model", own.wire()).stream()))
+                        .flatMap(its -> its.mismatch("the joiner's model", own.wire()).stream()))
                 .findFirst();
     }
 

@@ -173,30 +173,30 @@ public final class Joiner {
         if (context.phase() != Phase.JOINING || receiver != null || retainedRestart.isRestoring() || seed.isEmpty()) {
             return;
         }
-        search.follow(response);
+        search.learnFrom(response);
         if (response.verdict() != JoinResponse.Verdict.REFUSED) {
             context.notes().refused("");
         }
         switch (response.verdict()) {
             case NOT_IN, FOUNDS -> {
-                seed.get().stands(Status.NOT_IN, from + " is not in the group either");
+                seed.get().update(Status.NOT_IN, from + " is not in the group either");
                 seed.get().others = response.others();
                 seed.get().founds = response.verdict() == JoinResponse.Verdict.FOUNDS;
                 seed.get().retained = response.number();
             }
             case WAIT -> {
-                seed.get().stands(Status.TURNED_AWAY, "wait: " + response.why());
+                seed.get().update(Status.TURNED_AWAY, "wait: " + response.why());
                 seed.get().round = response.number();
             }
             case REFUSED -> {
-                seed.get().stands(Status.TURNED_AWAY, "refused: " + response.why());
+                seed.get().update(Status.TURNED_AWAY, "refused: " + response.why());
                 context.notes().refused("the group refuses this node: " + response.why());
             }
             case RENEW -> {
-                context.notes().exceed(response.number());
+                context.notes().noteIncarnation(response.number());
                 context.finish(End.RENEWED, response.why());
             }
-            case ELSEWHERE -> elsewhere(seed.get(), response);
+            case ELSEWHERE -> redirected(seed.get(), response);
             case ACCEPTED -> accepted(from, response);
         }
         if (context.phase() == Phase.JOINING) {
@@ -208,7 +208,7 @@ public final class Joiner {
     private void accepted(MemberId by, JoinResponse response) {
         LOG.info("group={} member={} sponsor={}", context.name(), context.self(), by);
         retainedRestart.refuseForce(by + " is in the group, and lets this node in");
-        if (!recovery.givesWay()) {
+        if (!recovery.yieldToRunningGroup()) {
             state.missing().learn(response.others());
             receiver = new StateReceiver(context, state, models, peers, sender, this, by);
             context.explain(by + " lets this node in; waiting for the group's state");
@@ -218,13 +218,13 @@ public final class Joiner {
     /**
      * Asks the group again over the transport that it runs on: with another incarnation of this node, if this one is on another transport.
      */
-    private void elsewhere(Seed seed, JoinResponse response) {
-        seed.stands(Status.TURNED_AWAY, response.why());
+    private void redirected(Seed seed, JoinResponse response) {
+        seed.update(Status.TURNED_AWAY, response.why());
         if (response.transport().equals(state.mainPath().transport)) {
             return;
         }
         if (!redirect.isPossible(response.transport())) {
-            seed.stands(
+            seed.update(
                     Status.TURNED_AWAY,
                     "refused: " + response.why() + ", which this node does not have: configure one of that name");
         } else {
@@ -249,7 +249,9 @@ public final class Joiner {
 
     /** The models are restored from the snapshot: takes over the rest of it. Returns the reason if this node can't. */
     Optional<String> adopt(GroupSnapshot.Head head) {
-        return recovery.clash(head.view().line()).or(() -> state.adopt(head)).or(state::elsewhere);
+        return recovery.lineConflict(head.view().line())
+                .or(() -> state.adopt(head))
+                .or(state::otherTransport);
     }
 
     /** Whether another thread works on the models. */
@@ -276,7 +278,7 @@ public final class Joiner {
      * @param early frames of the protocol that arrived before the view
      */
     void admitted(View view, EarlyFrames early) {
-        recovery.comesInto(view.line());
+        recovery.archiveIfSuperseded(view.line());
         membership.join(view, early);
         close();
     }
@@ -288,7 +290,7 @@ public final class Joiner {
             return;
         }
         HostSettings.Found found = context.settings().found();
-        String loss = loss();
+        String loss = whyNotFound();
         long retained = state.retained().rank();
         boolean mayFound = search.seeds().mayFound(found, state.retained().mayHaveState(), retained);
         if (mayFound && !recovery.hasLog() && loss.isEmpty()) {
@@ -328,11 +330,11 @@ public final class Joiner {
     }
 
     /** Why this node can't know who may have the group's state, and founds no group; empty if it can. */
-    private String loss() {
+    private String whyNotFound() {
         if (context.settings().found() == HostSettings.Found.ALWAYS) {
             return "";
         }
-        if (context.notes().isForgetful()) {
+        if (context.notes().isLastViewUnreadable()) {
             return "this node can't read in which view of the group it was last (CONSORT-H410), so it does not know who may have the group's state: it waits for"
                     + " members, and founds no group" + search.seeds().lastResort("no other node has the state");
         }
@@ -347,7 +349,7 @@ public final class Joiner {
     /** Whether this node founds the group if nobody has it. */
     private boolean founds() {
         return context.settings().found() != HostSettings.Found.NEVER
-                && loss().isEmpty()
+                && whyNotFound().isEmpty()
                 && search.seeds().founds();
     }
 

@@ -77,7 +77,7 @@ final class RetainedStateRestart {
                 GroupSnapshot.Head head = state.retained().restore(machines);
                 context.execute(() -> restored(head));
             } catch (OutOfMemoryError e) {
-                GroupSnapshot.outgrows(context);
+                GroupSnapshot.failOutOfMemory(context);
             } catch (IOException | RuntimeException | Error e) {
                 context.execute(() -> {
                     state.retained().abandon();
@@ -104,7 +104,7 @@ final class RetainedStateRestart {
                                 .isPresent()
                         ? Optional.of("its group runs on protocol '"
                                 + head.stack().protocol() + "': force that, and change it afterwards")
-                        : state.adopt(head).or(state::elsewhere);
+                        : state.adopt(head).or(state::otherTransport);
         if (refusal.isPresent()) {
             String why = "this node can't continue with the state that it has retained: " + refusal.get();
             context.explain(why);
@@ -134,7 +134,7 @@ final class RetainedStateRestart {
                 : ". This node has retained the group's state up to entry "
                         + state.retained().index()
                         + ". If nobody has newer state, continue with it: consort shell \"stack set " + context.name()
-                        + " " + state.published().protocol() + " --force\"";
+                        + " " + state.namedStack().protocol() + " --force\"";
     }
 
     /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */
@@ -144,7 +144,7 @@ final class RetainedStateRestart {
         }
         refuseForce("another one was requested since");
         forced = Optional.of(new ForceRequest(wanted.protocol(), how, search.rounds() + 1, outcome));
-        search.hurry(context.now());
+        search.beginSoon(context.now());
         return true;
     }
 

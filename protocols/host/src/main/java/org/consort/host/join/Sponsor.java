@@ -97,12 +97,12 @@ public final class Sponsor implements MembershipListener {
     public void linked(MemberId to, long nowNanos) {
         JoinRequest request = unanswered.remove(to);
         if (request != null) {
-            asked(to, peers.pathTo(to), request, nowNanos);
+            onJoinRequest(to, peers.pathTo(to), request, nowNanos);
         }
     }
 
     /** A node asks to join. */
-    public void asked(MemberId from, NetworkPath path, JoinRequest request, long nowNanos) {
+    public void onJoinRequest(MemberId from, NetworkPath path, JoinRequest request, long nowNanos) {
         if (!request.joiner().id().equals(from)) {
             throw new MalformedException(from + " asks for " + request.joiner().id());
         }
@@ -128,7 +128,7 @@ public final class Sponsor implements MembershipListener {
     }
 
     private JoinResponse elsewhere() {
-        return say(Verdict.ELSEWHERE, "the group runs on transport '" + state.mainPath().transport + "'");
+        return respond(Verdict.ELSEWHERE, "the group runs on transport '" + state.mainPath().transport + "'");
     }
 
     private JoinResponse response(JoinRequest request, long nowNanos) {
@@ -136,7 +136,7 @@ public final class Sponsor implements MembershipListener {
             return joiner.recovering(request);
         }
         if (crashReports.isReading()) {
-            return say(Verdict.WAIT, "this node reads with whom it was in the group");
+            return respond(Verdict.WAIT, "this node reads with whom it was in the group");
         }
         if (context.phase() != Phase.MEMBER) {
             return joiner.notInGroup(request);
@@ -144,7 +144,7 @@ public final class Sponsor implements MembershipListener {
         MemberId id = request.joiner().id();
         View view = state.view();
         if (view.contains(id) && recovery.isServing()) {
-            return say(
+            return respond(
                     Verdict.WAIT,
                     "the group was recovered, and continues with this node in it as soon as it has seen that");
         }
@@ -153,29 +153,29 @@ public final class Sponsor implements MembershipListener {
         }
         Optional<String> clash = admission.refusal(request, view);
         if (clash.isPresent()) {
-            return say(Verdict.REFUSED, clash.get());
+            return respond(Verdict.REFUSED, clash.get());
         }
         Optional<MemberId> earlier = view.member(id.name()).map(Member::id);
         if (earlier.isPresent() && !id.succeeds(earlier.get())) {
             return renew("the group knows a later incarnation of this node, whose clock was set back", earlier.get());
         }
         if (earlier.isPresent()) {
-            return say(Verdict.WAIT, "the group has yet to remove an earlier incarnation of '" + id.name() + "'");
+            return respond(Verdict.WAIT, "the group has yet to remove an earlier incarnation of '" + id.name() + "'");
         }
-        return answerLater(id, nowNanos);
+        return acceptOrDelay(id, nowNanos);
     }
 
     /** The answer to a node that may join, but perhaps not now. */
-    private JoinResponse answerLater(MemberId id, long nowNanos) {
+    private JoinResponse acceptOrDelay(MemberId id, long nowNanos) {
         Optional<String> delay = admission.delay(id, nowNanos);
         if (delay.isPresent()) {
-            return say(Verdict.WAIT, delay.get());
+            return respond(Verdict.WAIT, delay.get());
         }
         if (!failure.isEmpty() && nowNanos < failureEndNanos) {
-            return say(Verdict.WAIT, failure);
+            return respond(Verdict.WAIT, failure);
         }
         if (!transfers.containsKey(id) && transfers.size() >= TRANSFER_LIMIT) {
-            return say(Verdict.WAIT, context.self() + " serves " + TRANSFER_LIMIT + " joiners already");
+            return respond(Verdict.WAIT, context.self() + " serves " + TRANSFER_LIMIT + " joiners already");
         }
         // They may still have the group's state. The joiner has to know them if all others end.
         List<String> missing = state.missing().names().stream()
@@ -185,12 +185,12 @@ public final class Sponsor implements MembershipListener {
     }
 
     private JoinResponse renew(String why, MemberId latest) {
-        JoinResponse response = say(Verdict.RENEW, why);
+        JoinResponse response = respond(Verdict.RENEW, why);
         return new JoinResponse(
                 response.verdict(), why, response.transport(), response.addresses(), latest.incarnation(), List.of());
     }
 
-    private JoinResponse say(Verdict verdict, String why) {
+    private JoinResponse respond(Verdict verdict, String why) {
         String transport = context.phase() == Phase.MEMBER ? state.mainPath().transport : "";
         long number = verdict == Verdict.WAIT ? remainingCopies.round() : 0;
         return new JoinResponse(verdict, why, transport, state.memberAddresses(), number, List.of());
@@ -228,13 +228,13 @@ public final class Sponsor implements MembershipListener {
         long transfer = in.getLong();
         Credit credit = new Credit(in.getLong(), in.getInt(), in.getLong());
         in.atEnd();
-        StateSender outgoing = served(from, transfer, nowNanos);
+        StateSender outgoing = transferOf(from, transfer, nowNanos);
         if (outgoing != null && outgoing.transfer == transfer) {
             outgoing.credit(credit, nowNanos);
             if (!outgoing.isRecorded && outgoing.hasSentState()) {
                 outgoing.isRecorded = true;
                 // If this member fails now, the joiner may be the only one that has the state.
-                crashReports.remembers(outgoing.joiner);
+                crashReports.recordJoiner(outgoing.joiner);
             }
             if (outgoing.admitted && outgoing.stream.confirmed() == outgoing.stream.end()) {
                 arrived(from);
@@ -246,7 +246,7 @@ public final class Sponsor implements MembershipListener {
      * The transfer that a joiner refers to; null if there is none. Then the joiner is told so: it hears this member's heartbeats, and would
      * wait forever for a stream that has ended.
      */
-    private @Nullable StateSender served(MemberId from, long transfer, long nowNanos) {
+    private @Nullable StateSender transferOf(MemberId from, long transfer, long nowNanos) {
         StateSender outgoing = transfers.get(from);
         // It received part of this transfer, and has started again since, so it knows nothing of the transfer any more.
         boolean forgotten =
@@ -270,7 +270,7 @@ public final class Sponsor implements MembershipListener {
         }
         long transfer = in.getLong();
         in.atEnd();
-        StateSender outgoing = served(from, transfer, nowNanos);
+        StateSender outgoing = transferOf(from, transfer, nowNanos);
         if (outgoing == null || outgoing.transfer != transfer) {
             return;
         }
@@ -284,7 +284,7 @@ public final class Sponsor implements MembershipListener {
                 end(from);
                 return;
             }
-            if (crashReports.remembers(outgoing.joiner)) {
+            if (crashReports.recordJoiner(outgoing.joiner)) {
                 state.protocol().admit(outgoing.joiner, nowNanos);
             }
         }
@@ -369,7 +369,7 @@ public final class Sponsor implements MembershipListener {
                     || outgoing.stream.isBroken()
                     || outgoing.admitted && !state.view().contains(id)) {
                 LOG.info("group={} joiner={} transfer={}", context.name(), id, gone ? "given-up" : "broken");
-                count(id, outgoing);
+                countRestart(id, outgoing);
                 if (!outgoing.admitted && !state.view().contains(id)) {
                     crashReports.forget(id);
                 }
@@ -380,7 +380,7 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
-    private void count(MemberId id, StateSender outgoing) {
+    private void countRestart(MemberId id, StateSender outgoing) {
         if (breaks.size() > UNANSWERED_LIMIT) {
             breaks.clear();
         }

@@ -180,7 +180,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             GroupSnapshot.Head restored = GroupSnapshot.restore(spool, machines);
             context.execute(() -> restored(restored));
         } catch (OutOfMemoryError e) {
-            GroupSnapshot.outgrows(context);
+            GroupSnapshot.failOutOfMemory(context);
         } catch (IOException | RuntimeException | Error e) {
             context.execute(() -> {
                 restoring = false;

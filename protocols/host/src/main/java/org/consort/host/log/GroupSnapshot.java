@@ -165,7 +165,7 @@ public final class GroupSnapshot {
      * The group's state does not fit into this JVM. Another attempt would only burden the other members, so this member ends and says what
      * to do.
      */
-    public static void outgrows(MemberContext context) {
+    public static void failOutOfMemory(MemberContext context) {
         String why = "the group's state needs more memory than this JVM may take ("
                 + (Runtime.getRuntime().maxMemory() >> 20)
                 + " MiB): give it more with -Xmx, as much as the other members have, and start the node again";

@@ -157,7 +157,7 @@ public final class LogApplier {
         String fault = Entries.fault(block.slab().bytes(), block.offset(), block.length(), block.entries());
         if (fault.isEmpty()) {
             long seq = Entries.seq(block.slab().bytes(), block.offset());
-            int known = known(duplicates.watermark(row), seq, block.entries(), atomic);
+            int known = duplicateCount(duplicates.watermark(row), seq, block.entries(), atomic);
             apply(block, firstIndex, epoch, known);
             duplicates.advance(row, Math.max(duplicates.watermark(row), seq + block.entries() - 1));
             counters.add(Count.DUPLICATES_REMOVED, known);
@@ -176,7 +176,7 @@ public final class LogApplier {
     }
 
     /** How many of a block's first entries were delivered before. */
-    private static int known(long watermark, long firstSeq, int entries, boolean gapless) {
+    private static int duplicateCount(long watermark, long firstSeq, int entries, boolean gapless) {
         InvariantViolation.check(
                 !gapless || firstSeq <= watermark + 1, "sequence number %d comes after %d", firstSeq, watermark);
         return (int) Math.max(0, Math.min(entries, watermark + 1 - firstSeq));
@@ -193,7 +193,7 @@ public final class LogApplier {
         }
         entry.from(origin, local, epoch);
         try {
-            all(block, firstIndex, known, delivery);
+            applyEntries(block, firstIndex, known, delivery);
         } catch (Exception | Error e) {
             callbacks.execute(() -> delivery.unknown("this member failed while it applied the entry: " + e));
             throw e;
@@ -204,18 +204,18 @@ public final class LogApplier {
         }
     }
 
-    private void all(Block block, long firstIndex, int known, DeliveryTask delivery) {
+    private void applyEntries(Block block, long firstIndex, int known, DeliveryTask delivery) {
         ByteBuffer bytes = block.slab().bytes();
         int at = block.offset();
         for (done = 0; done < block.entries(); done++) {
             if (done >= known) {
-                one(block, at, firstIndex, delivery);
+                applyEntry(block, at, firstIndex, delivery);
             }
             at += Entries.HEADER + Entries.length(bytes, at);
         }
     }
 
-    private void one(Block block, int at, long firstIndex, DeliveryTask delivery) {
+    private void applyEntry(Block block, int at, long firstIndex, DeliveryTask delivery) {
         long index = block.level() == Delivery.ATOMIC ? firstIndex + done : firstIndex;
         ByteBuffer bytes = block.slab().bytes();
         int payload = at + Entries.HEADER;
@@ -229,7 +229,8 @@ public final class LogApplier {
             case Entries.MESSAGE -> {
                 if (isMessage(target)) {
                     List<GroupListener> to = listeners.now();
-                    if (isNews(target, entry.at(index, block.slab(), payload, length), delivery) && !to.isEmpty()) {
+                    if (isFirstWithId(target, entry.at(index, block.slab(), payload, length), delivery)
+                            && !to.isEmpty()) {
                         delivery.message(block, to, done, at);
                     }
                 } else {
@@ -252,7 +253,7 @@ public final class LogApplier {
     }
 
     /** False for a message whose id is in the log already. Its submitter gets the receipt of the first one. */
-    private boolean isNews(int target, LogEntry message, DeliveryTask delivery) {
+    private boolean isFirstWithId(int target, LogEntry message, DeliveryTask delivery) {
         if (target == Entries.MESSAGE_TARGET) {
             return true;
         }
@@ -306,7 +307,7 @@ public final class LogApplier {
         if (isMessage(target)) {
             List<GroupListener> to = listeners.now();
             LogEntry shown = entry.at(index, message, 0, message.bytes().capacity());
-            if (isNews(target, shown, delivery) && !to.isEmpty()) {
+            if (isFirstWithId(target, shown, delivery) && !to.isEmpty()) {
                 delivery.large(to, done, message.bytes().array(), target == Entries.ONCE_TARGET);
             }
         } else {

@@ -1,6 +1,5 @@
 package org.consort.host.member;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -272,7 +271,7 @@ public final class LocalMember {
                 f -> peers.lease(f.from(), f.path(), f.body().getText(), f.nowNanos() + leaseNanos));
         frames.fromAnyNode(
                 FrameKind.JOIN_REQUEST,
-                f -> sponsor.asked(f.from(), f.path(), JoinRequest.read(f.body()), f.nowNanos()));
+                f -> sponsor.onJoinRequest(f.from(), f.path(), JoinRequest.read(f.body()), f.nowNanos()));
         frames.fromAnyNode(
                 FrameKind.JOIN_RESPONSE, f -> joiner.answered(f.from(), JoinResponse.read(f.body()), f.nowNanos()));
         frames.fromAnyNode(FrameKind.BEGIN, f -> joiner.receiverFrom(f.from()).ifPresent(r -> r.begin(f.body())));
@@ -296,8 +295,8 @@ public final class LocalMember {
         frames.fromPeer(FrameKind.MEMBER_REPORT, (from, in, now) -> statistics.heard(from, MemberReport.read(in), now));
         frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.heardFailure(from, in.getText()));
         frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.heard(from, ForceFrame.read(in)));
-        frames.fromPeer(FrameKind.YIELD_ASK, (from, in, now) -> merge.asked(from, Heartbeat.read(in), now));
-        frames.fromPeer(FrameKind.YIELD_GRANT, merge::granted);
+        frames.fromPeer(FrameKind.YIELD_ASK, (from, in, now) -> merge.onYieldRequest(from, Heartbeat.read(in), now));
+        frames.fromPeer(FrameKind.YIELD_GRANT, merge::onYieldGrant);
     }
 
     private void heartbeat(Peer from, Heartbeat heartbeat, long nowNanos) {
@@ -343,9 +342,9 @@ public final class LocalMember {
         return state;
     }
 
-    /** Submits a message of the application. Any thread. */
-    public CompletableFuture<Receipt> submit(int target, ByteBuffer payload, Delivery level) {
-        return submissions.submitMessage(target, payload, level);
+    /** Where the application submits its messages. Any thread. */
+    public SubmissionQueue submissions() {
+        return submissions;
     }
 
     /** Any thread. */
@@ -362,7 +361,7 @@ public final class LocalMember {
     }
 
     public void changeSeeds(List<String> seeds) {
-        search.discovery().follow(seeds);
+        search.discovery().changeSeeds(seeds);
     }
 
     public void leave() {
@@ -413,7 +412,7 @@ public final class LocalMember {
                 && context.executor().isCurrent()) {
             crashReports.announceGivingUp();
         }
-        boolean hasLeft = context.phase() == Phase.MEMBER && leaves(end, why);
+        boolean hasLeft = context.phase() == Phase.MEMBER && announceEnd(end, why);
         context.enter(Phase.OVER);
         LOG.info("group={} member={} ends={} why=\"{}\"", context.name(), context.self(), end, why);
         context.executors().callbacks().execute(submissions.close(why));
@@ -447,9 +446,9 @@ public final class LocalMember {
      * Tells the others that this member ends, unless they know, and remembers who they are. Returns true if this member has left the group, and nobody
      * waits for it.
      */
-    private boolean leaves(End end, String why) {
+    private boolean announceEnd(End end, String why) {
         if (end == End.FAILED) {
-            statistics.tellFailure(why);
+            statistics.announceFailure(why);
         }
         boolean agreed = state.excluded().isPresent() || state.isAlone();
         crashReports.announceEnd(agreed);
@@ -497,7 +496,7 @@ public final class LocalMember {
                 driver.reportPeers(now);
                 if (context.phase() == Phase.MEMBER
                         && submissions.hasWaiting()
-                        && !backpressure.holdsBack(now)
+                        && !backpressure.isThrottled(now)
                         && state.excluded().isEmpty()) {
                     driver.submitWaiting(state.view());
                 }
@@ -506,10 +505,10 @@ public final class LocalMember {
                 recovery.burstEnd(now);
             } while (epochs.isEnding() || recovery.isEnding());
             storage.burstEnd(state, now);
-            reads.tell();
+            reads.completeReady();
             sponsor.burstEnd();
             if (context.phase() == Phase.MEMBER) {
-                backpressure.look(now);
+                backpressure.check(now);
             }
         }
 
@@ -582,7 +581,7 @@ public final class LocalMember {
     }
 
     private void snapshotStored() {
-        heartbeats.hasten();
+        heartbeats.sendNow();
     }
 
     private void orderingStopped(String why) {
@@ -671,7 +670,7 @@ public final class LocalMember {
         }
 
         @Override
-        public Optional<EpochLog> keeps(ResolvedStack on, Protocol machine, boolean continues) {
+        public Optional<EpochLog> openLog(ResolvedStack on, Protocol machine, boolean continues) {
             return storage.open(on.factory(), on.settings(), machine, continues || recovery.isServing());
         }
 

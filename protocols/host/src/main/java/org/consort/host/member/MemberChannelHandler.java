@@ -54,7 +54,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         this.local = local;
     }
 
-    private NetworkPath over(Channel channel) {
+    private NetworkPath pathOver(Channel channel) {
         NetworkPath made = new NetworkPath(own.transport(), own.address(), (CrossThreadChannel) channel);
         path = made;
         return made;
@@ -68,13 +68,13 @@ public final class MemberChannelHandler implements ChannelHandler {
         } else if (of.context().phase() == Phase.OVER) {
             channel.close();
         } else {
-            of.opened(over(channel));
+            of.opened(pathOver(channel));
         }
     }
 
     private void begin(Channel channel) {
         try {
-            LocalMember begun = new LocalMember(host, owner, over(channel), learned);
+            LocalMember begun = new LocalMember(host, owner, pathOver(channel), learned);
             local = begun;
             begun.start();
         } catch (Exception | Error e) {
@@ -104,22 +104,22 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     @Override
     public void linkUp(MemberId peer) {
-        with("a link to " + peer, to -> to.links.linkUp(peer, path()));
+        handle("a link to " + peer, to -> to.links.linkUp(peer, path()));
     }
 
     @Override
     public void linkDown(MemberId peer, String why) {
-        with("a broken link to ", peer, PeerLoss.LINK);
+        handle("a broken link to ", peer, PeerLoss.LINK);
     }
 
     @Override
     public void inboundUp(MemberId peer) {
-        with("a link from " + peer, to -> to.links.inboundUp(peer, path()));
+        handle("a link from " + peer, to -> to.links.inboundUp(peer, path()));
     }
 
     @Override
     public void inboundDown(MemberId peer, String why) {
-        with("a broken link from ", peer, PeerLoss.INBOUND);
+        handle("a broken link from ", peer, PeerLoss.INBOUND);
     }
 
     @Override
@@ -127,20 +127,20 @@ public final class MemberChannelHandler implements ChannelHandler {
         LocalMember to = local;
         NetworkPath on = path;
         if (to != null && on != null && to.links.isNewCrash(peer, on, evidence)) {
-            with("the crash of ", peer, evidence == CrashEvidence.PORT_CLOSED ? PeerLoss.PORT : PeerLoss.INCARNATION);
+            handle("the crash of ", peer, evidence == CrashEvidence.PORT_CLOSED ? PeerLoss.PORT : PeerLoss.INCARNATION);
         }
     }
 
     @Override
     public void reported(MemberId peer, byte[] content) {
-        with("the crash report of " + peer, to -> to.crashReported(peer, content));
+        handle("the crash report of " + peer, to -> to.crashReported(peer, content));
     }
 
     private NetworkPath path() {
         return Objects.requireNonNull(path, "the channel reported an event before it was open");
     }
 
-    private void with(String what, MemberId peer, PeerLoss loss) {
+    private void handle(String what, MemberId peer, PeerLoss loss) {
         LocalMember to = local;
         if (to == null || to.context().phase() == Phase.OVER) {
             return;
@@ -155,27 +155,27 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     @Override
     public void greeted(String address, MemberId peer) {
-        with("a greeting of " + address, to -> to.links.greeted(address, peer, path()));
+        handle("a greeting of " + address, to -> to.links.greeted(address, peer, path()));
     }
 
     @Override
     public void refused(String address, Refusal refusal, String why) {
-        with("a refusal of " + address, to -> to.links.refused(address, refusal, why, path()));
+        handle("a refusal of " + address, to -> to.links.refused(address, refusal, why, path()));
     }
 
     @Override
     public void writable(MemberId peer) {
-        with("a writable link to " + peer, to -> to.links.writable(peer, path()));
+        handle("a writable link to " + peer, to -> to.links.writable(peer, path()));
     }
 
     @Override
     public void burstEnd() {
-        with("the end of a burst", to -> {});
+        handle("the end of a burst", to -> {});
     }
 
     @Override
     public void deadline(long nowNanos) {
-        with("a deadline", to -> to.dutyCycle.deadline(nowNanos));
+        handle("a deadline", to -> to.dutyCycle.deadline(nowNanos));
     }
 
     /** An event for a member. */
@@ -183,7 +183,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         void to(LocalMember local);
     }
 
-    private void with(String what, Event event) {
+    private void handle(String what, Event event) {
         LocalMember to = local;
         if (to == null || to.context().phase() == Phase.OVER) {
             return;

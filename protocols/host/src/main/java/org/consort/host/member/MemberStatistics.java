@@ -86,13 +86,13 @@ final class MemberStatistics implements MembershipListener {
             epochs.protocol().ifPresent(p -> {
                 Map<String, String> ofProtocol = p.statistics();
                 context.status().statistics(ofProtocol);
-                tell(ofProtocol, now);
+                sendReport(ofProtocol, now);
             });
         }
     }
 
     /** Sends this member's report to the others. */
-    private void tell(Map<String, String> ofProtocol, long nowNanos) {
+    private void sendReport(Map<String, String> ofProtocol, long nowNanos) {
         if (context.phase() != Phase.MEMBER) {
             return;
         }
@@ -108,7 +108,7 @@ final class MemberStatistics implements MembershipListener {
                         peer.id, FrameKind.MEMBER_REPORT, own(nowNanos, echo).write(new ByteWriter()), nowNanos);
             }
         }
-        show();
+        publish();
     }
 
     private MemberReport own(long nowNanos, long echo) {
@@ -130,7 +130,7 @@ final class MemberStatistics implements MembershipListener {
     }
 
     /** This member has failed. Without the reason, the others would only see a crash. */
-    void tellFailure(String why) {
+    void announceFailure(String why) {
         ByteWriter body = new ByteWriter().putText(oneLine(why));
         for (Peer peer : peers.members()) {
             if (peer.outUp) {
@@ -152,11 +152,11 @@ final class MemberStatistics implements MembershipListener {
 
     @Override
     public void viewInstalled(View view, View before, List<String> lost) {
-        show();
+        publish();
     }
 
     /** Publishes what is known now. Also called when a view is installed, so that a listener can find out why a member has left. */
-    private void show() {
+    private void publish() {
         heard.keySet().removeIf(id -> !state.view().contains(id));
         for (Peer peer : peers.all()) {
             if (peer.left && !peer.member) {

@@ -14,6 +14,6 @@ public enum PeerLoss {
 
     /** Loads in advance the classes that are needed after a loss. */
     public static void load() {
-        new RejoinBackoff(1, 1).fell("nobody", 0);
+        new RejoinBackoff(1, 1).recordFailure("nobody", 0);
     }
 }

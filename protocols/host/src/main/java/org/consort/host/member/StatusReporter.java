@@ -50,7 +50,10 @@ final class StatusReporter implements MembershipListener {
         context.notes().wasWith(List.of());
         context.status()
                 .entered(
-                        view, state.published(), state.epoch(), state.protocol().statistics());
+                        view,
+                        state.namedStack(),
+                        state.epoch(),
+                        state.protocol().statistics());
     }
 
     @Override
@@ -66,7 +69,8 @@ final class StatusReporter implements MembershipListener {
             context.status().moved(view, state.mainPath().transport);
         }
         context.status()
-                .stackChanged(state.published(), state.epoch(), state.protocol().statistics());
+                .stackChanged(
+                        state.namedStack(), state.epoch(), state.protocol().statistics());
     }
 
     /** Reports a stall as soon as it has lasted long enough. */
@@ -84,7 +88,7 @@ final class StatusReporter implements MembershipListener {
             return;
         }
         String trouble = storage.warning();
-        String stopped = orderingWatchdog.trouble();
+        String stopped = orderingWatchdog.warning();
         if (goesOn && !stopped.isEmpty()) {
             context.status().state(Group.State.BLOCKED, trouble.isEmpty() ? stopped : trouble);
             return;
@@ -103,7 +107,7 @@ final class StatusReporter implements MembershipListener {
                     ? "; " + denial
                     : !state.forceable().isEmpty()
                             ? ". " + crashReports.missingReports()
-                                    + state.forceAdvice(remainingCopies.forgetful(), remainingCopies.unheard())
+                                    + state.forceAdvice(remainingCopies.withoutFiles(), remainingCopies.unheard())
                             : "";
             context.status().state(Group.State.BLOCKED, stalled + (trouble.isEmpty() ? advice : ". " + trouble));
         }

@@ -156,15 +156,16 @@ public final class CrashReports implements MembershipListener {
         context.execute(() -> {
             reading = false;
             // An earlier incarnation in this process may have passed the members on.
-            context.notes().forgets(forgets && context.notes().others().isEmpty());
-            last.ifPresent(this::follows);
+            context.notes()
+                    .lastViewUnreadable(forgets && context.notes().others().isEmpty());
+            last.ifPresent(this::restoreLastView);
             if (wasInNone && context.notes().remembered().isEmpty()) {
-                context.notes().remembers(List.of(context.self().name()));
+                context.notes().remember(List.of(context.self().name()));
             }
         });
     }
 
-    private void follows(LastView last) {
+    private void restoreLastView(LastView last) {
         MemberId before = last.report().member();
         LOG.info(
                 "group={} member={} was={} view={} others={}",
@@ -175,12 +176,12 @@ public final class CrashReports implements MembershipListener {
                 last.addresses());
         context.notes().endedOnDisk(last.report());
         if (!context.self().succeeds(before)) {
-            context.notes().exceed(before.incarnation());
+            context.notes().noteIncarnation(before.incarnation());
             context.finish(End.RENEWED, "the clock of this node was set back since its last start");
             return;
         }
         if (last.left()) {
-            context.notes().remembers(last.others());
+            context.notes().remember(last.others());
         } else {
             context.notes().wasWith(last.others());
         }
@@ -202,18 +203,18 @@ public final class CrashReports implements MembershipListener {
         }
         nextAnnouncementNanos = nowNanos + announceNanos;
         if (context.phase() == Phase.JOINING) {
-            context.notes().reports().forEach(report -> tell(report, peers.all(), nowNanos));
+            context.notes().reports().forEach(report -> send(report, peers.all(), nowNanos));
             return;
         }
         for (Peer dead : peers.members()) {
             CrashReport report = dead.report;
             if (report != null) {
-                tell(report, peers.members(), nowNanos);
+                send(report, peers.members(), nowNanos);
             }
         }
     }
 
-    private void tell(CrashReport report, Collection<Peer> to, long nowNanos) {
+    private void send(CrashReport report, Collection<Peer> to, long nowNanos) {
         ByteWriter body = report.write(new ByteWriter());
         for (Peer peer : to) {
             if (peer.outUp) {
@@ -244,7 +245,7 @@ public final class CrashReports implements MembershipListener {
                     reported.address);
             return;
         }
-        take(report, nowNanos);
+        accept(report, nowNanos);
     }
 
     /** The reporter of the dead member's process has sent this. */
@@ -255,10 +256,10 @@ public final class CrashReports implements MembershipListener {
         if (!report.member().equals(dead)) {
             throw new MalformedException("a crash report of " + report.member() + " in the name of " + dead);
         }
-        take(report, nowNanos);
+        accept(report, nowNanos);
     }
 
-    private void take(CrashReport report, long nowNanos) {
+    private void accept(CrashReport report, long nowNanos) {
         // It may be about to join again: the next view that is written has it, or its name is gone from there.
         if (!report.isRetained() && state.missing().crashed(report.member()) && context.phase() == Phase.MEMBER) {
             write();
@@ -282,11 +283,11 @@ public final class CrashReports implements MembershipListener {
         LOG.info("group={} member={} crashed, as reported: {}", context.name(), peer.id, report);
         peer.report = report;
         peers.crashed(peer);
-        judge(peer);
-        tell(report, peers.members(), nowNanos);
+        checkContact(peer);
+        send(report, peers.members(), nowNanos);
     }
 
-    private void judge(Peer dead) {
+    private void checkContact(Peer dead) {
         CrashReport report = dead.report;
         if (report != null && report.showsContact(context.self(), state.view(), epochs.number())) {
             dead.diedInContact = true;
@@ -351,9 +352,9 @@ public final class CrashReports implements MembershipListener {
             recordedLeftOut = Set.of();
         }
         state.missing().entered(view);
-        peers.members().forEach(this::judge);
+        peers.members().forEach(this::checkContact);
         for (Member member : view.members()) {
-            Optional.ofNullable(early.remove(member.id())).ifPresent(report -> take(report, context.now()));
+            Optional.ofNullable(early.remove(member.id())).ifPresent(report -> accept(report, context.now()));
         }
         write();
     }
@@ -362,7 +363,7 @@ public final class CrashReports implements MembershipListener {
      * Before another node is admitted: whether this one would remember after a crash that the other one may have the group's state. If not, this call
      * records it.
      */
-    public boolean remembers(Member joiner) {
+    public boolean recordJoiner(Member joiner) {
         if (state.missing().add(joiner)) {
             write();
         }
@@ -558,19 +559,19 @@ public final class CrashReports implements MembershipListener {
      * @param agreed whether they have a view without it, so that none waits for this
      */
     public void announceEnd(boolean agreed) {
-        CrashReport last = marked(report());
+        CrashReport last = markIfRetained(report());
         end = Optional.of(last);
         if (!agreed) {
             context.notes().ended(last);
         }
-        tell(last, peers.members(), context.now());
+        send(last, peers.members(), context.now());
         if (last.isRetained()) {
             Update update = update(last);
             context.executors().records().execute(() -> report(update));
         }
     }
 
-    private CrashReport marked(CrashReport last) {
+    private CrashReport markIfRetained(CrashReport last) {
         return state.retained().index() > 0 ? last.retained() : last;
     }
 
@@ -578,9 +579,9 @@ public final class CrashReports implements MembershipListener {
     public void announceGivingUp() {
         // Nobody counts a joiner that has not received the group's state yet.
         state.findView().ifPresent(view -> {
-            CrashReport last = marked(CrashReport.ofJoiner(context.self(), state.epoch(), view.line()));
+            CrashReport last = markIfRetained(CrashReport.ofJoiner(context.self(), state.epoch(), view.line()));
             context.notes().ended(last);
-            tell(last, peers.all(), context.now());
+            send(last, peers.all(), context.now());
             Update update = update(last);
             context.executors().records().execute(() -> report(update));
         });

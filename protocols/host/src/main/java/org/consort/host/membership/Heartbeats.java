@@ -52,7 +52,7 @@ public final class Heartbeats implements MembershipListener {
             boolean unsaid = nowNanos - peer.lastHeartbeatNanos >= (peer.member ? SAID_FACTOR : 1) * intervalNanos;
             if (peer.outUp && (peer.member && silent || unsaid)) {
                 peer.lastHeartbeatNanos = nowNanos;
-                if (peer.departed || peer.toldSuspect) {
+                if (peer.departed || peer.reportedSuspect) {
                     // It may have forgotten this member and closed its link to here. Without that link it can't answer.
                     ByteWriter address = new ByteWriter().putText(peer.path.address);
                     sender.send(peer.id, FrameKind.APPROACH, address, nowNanos);
@@ -64,11 +64,11 @@ public final class Heartbeats implements MembershipListener {
 
     @Override
     public void epochBegan(View view, Cause cause) {
-        hasten();
+        sendNow();
     }
 
     /** Sends a heartbeat to all linked members immediately, since something changed that they wait for. */
-    public void hasten() {
+    public void sendNow() {
         for (Peer peer : peers.members()) {
             if (peer.outUp) {
                 sender.send(peer.id, FrameKind.HEARTBEAT, to(peer).write(new ByteWriter()), context.now());
@@ -99,7 +99,7 @@ public final class Heartbeats implements MembershipListener {
 
     private Heartbeat.History historyFor(Peer peer, View view) {
         Lineage lineage = state.lineage();
-        long theirs = peer.toldLine == view.line() ? peer.toldNumber : 0;
+        long theirs = peer.viewLine == view.line() ? peer.viewNumber : 0;
         return new Heartbeat.History(
                 lineage.origin(),
                 lineage.entries(),

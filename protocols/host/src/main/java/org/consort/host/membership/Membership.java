@@ -112,7 +112,7 @@ public final class Membership {
     public void continueAlone(boolean isForced) {
         long last = state.lastIndex();
         View before = state.view();
-        View view = state.alone(last + 1, !isForced);
+        View view = state.viewAlone(last + 1, !isForced);
         Object[] facts = {
             context.name(),
             context.self(),
@@ -120,7 +120,7 @@ public final class Membership {
             state.epoch() + 1,
             last,
             before.members(),
-            state.published()
+            state.namedStack()
         };
         if (isForced) {
             LOG.warn(
@@ -140,7 +140,7 @@ public final class Membership {
     private void start(View view, long epoch, Arrival how) {
         context.enter(Phase.MEMBER);
         peers.enter(view, context.now());
-        peers.all().forEach(Peer::untold);
+        peers.all().forEach(Peer::resetReported);
         epochs.begin(
                 state.stack(),
                 new EpochStart(epoch, view, view.index() + 1, List.of(), how == Arrival.ADMITTED),
@@ -185,7 +185,7 @@ public final class Membership {
 
     /** Ends the epoch without a vote, and continues alone with this stack in this view. */
     public void force(ProtocolStack stack, View view) {
-        state.restack(stack);
+        state.forceStack(stack);
         state.applier().install(view);
         peers.enter(view, context.now());
         peers.leaveBehind();
@@ -199,14 +199,14 @@ public final class Membership {
      * @throws IllegalArgumentException if it refuses the settings
      */
     public void replaceProtocol(long nowNanos) {
-        ProtocolStack named = state.published();
+        ProtocolStack named = state.namedStack();
         ResolvedStack next = state.stackOf(named).orElseThrow();
         if (context.phase() == Phase.JOINING) {
-            state.runsOn(next, named.transport());
+            state.setStack(next, named.transport());
             return;
         }
         next.factory().validate(next.settings(), state.view());
-        state.runsOn(next, named.transport());
+        state.setStack(next, named.transport());
         state.stalled("");
         epochs.resume(next, state.view(), nowNanos);
         for (MembershipListener listener : listeners) {

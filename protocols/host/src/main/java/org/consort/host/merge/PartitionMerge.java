@@ -55,7 +55,7 @@ public final class PartitionMerge implements MembershipListener {
     private final GroupSearch search;
     private final long suspicionNanos;
     private final Map<Long, Long> promises = new HashMap<>();
-    private final Set<Long> told = new HashSet<>();
+    private final Set<Long> warnedOf = new HashSet<>();
     private final Map<String, Long> lost = new HashMap<>();
     private long nextProbeNanos;
     private long approachDueNanos;
@@ -91,8 +91,8 @@ public final class PartitionMerge implements MembershipListener {
         if (context.phase() != Phase.MEMBER || !theirs.member()) {
             return;
         }
-        boolean isNews = from.toldLine != theirs.line() || from.toldNumber != theirs.number();
-        from.reportedView(theirs.line(), theirs.number());
+        boolean isNews = from.viewLine != theirs.line() || from.viewNumber != theirs.number();
+        from.setView(theirs.line(), theirs.number());
         if (state.excluded().isPresent() && theirs.winner()) {
             askToYield(from, nowNanos);
             return;
@@ -107,7 +107,7 @@ public final class PartitionMerge implements MembershipListener {
             leftBehind(from, theirs, nowNanos);
         } else if (isNews && theirs.number() < ours.number()) {
             // It can only tell that it was left behind when it knows that both have the same history.
-            say(from, nowNanos);
+            sendHeartbeat(from, nowNanos);
         }
     }
 
@@ -131,7 +131,7 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /** The group goes on with that member, and with the others of this view that go there, too. They may fail before this node has the group's state. */
-    private void goesTo(Peer other, Heartbeat theirs) {
+    private void prepareToYield(Peer other, Heartbeat theirs) {
         state.retained().retain(state, theirs.line());
         List<String> names = new ArrayList<>(state.otherNames());
         names.add(other.id.name());
@@ -142,7 +142,7 @@ public final class PartitionMerge implements MembershipListener {
     private void leftBehind(Peer from, Heartbeat theirs, long nowNanos) {
         if (theirs.history().receiversNumber() != state.view().number()) {
             // The other side has to know this member's last view before it can tell whether both have the same history.
-            say(from, nowNanos);
+            sendHeartbeat(from, nowNanos);
             return;
         }
         // A member that is leaving knows this already. It ends when the protocol says that all remaining members
@@ -157,7 +157,7 @@ public final class PartitionMerge implements MembershipListener {
         sender.send(to.id, FrameKind.YIELD_ASK, ours(to).write(new ByteWriter()), nowNanos);
     }
 
-    private void say(Peer to, long nowNanos) {
+    private void sendHeartbeat(Peer to, long nowNanos) {
         sender.send(to.id, FrameKind.HEARTBEAT, ours(to).write(new ByteWriter()), nowNanos);
     }
 
@@ -172,7 +172,7 @@ public final class PartitionMerge implements MembershipListener {
             return;
         }
         if (isForeign(from, theirs)) {
-            tellOnce(from, theirs);
+            warnOfOtherGroup(from, theirs);
             return;
         }
         if (!ours(from).prevailsOver(theirs) && !promised(side(theirs), nowNanos)) {
@@ -221,12 +221,12 @@ public final class PartitionMerge implements MembershipListener {
         }
     }
 
-    private void tellOnce(Peer from, Heartbeat theirs) {
+    private void warnOfOtherGroup(Peer from, Heartbeat theirs) {
         metNanos = context.now();
         warn(
                 "another group of this name runs, with " + from.id.name()
                         + ": neither yields, since both have entries of their own or logs on disk (CONSORT-H209 in the log says what to do)");
-        if (told.size() < GROUP_LIMIT && told.add(theirs.history().origin())) {
+        if (warnedOf.size() < GROUP_LIMIT && warnedOf.add(theirs.history().origin())) {
             LOG.warn(
                     "CONSORT-H209 group={} line={} another group of this name runs, with {}, line {}: both were founded separately, and have"
                             + " acknowledged entries or logs on disk, so neither yields. Decide which one to keep; save what only the other one has, stop its nodes, move"
@@ -242,7 +242,7 @@ public final class PartitionMerge implements MembershipListener {
      * A member of another side asks whether it may yield to this one. An excluded member is about to give up its state itself, unless it is blocked.
      * Then it may have the newest copy that is left, and answers those in older views like any blocked member. Otherwise each would wait for the other.
      */
-    public void asked(Peer from, Heartbeat theirs, long nowNanos) {
+    public void onYieldRequest(Peer from, Heartbeat theirs, long nowNanos) {
         if (context.phase() != Phase.MEMBER || from.member || context.isLeaving()) {
             return;
         }
@@ -258,20 +258,20 @@ public final class PartitionMerge implements MembershipListener {
             return;
         }
         // The answer needs the digest of the asker's view. No heartbeat may have named that view yet.
-        from.reportedView(theirs.line(), theirs.number());
+        from.setView(theirs.line(), theirs.number());
         ByteWriter grant = ours(from).write(new ByteWriter().putLong(theirs.line()));
         sender.send(from.id, FrameKind.YIELD_GRANT, grant, nowNanos);
     }
 
     /** A member of a side that prevails allows this one to yield. Meanwhile this side may have changed, or promised not to. */
-    public void granted(Peer from, ByteReader in, long nowNanos) {
+    public void onYieldGrant(Peer from, ByteReader in, long nowNanos) {
         long line = in.getLong();
         Heartbeat theirs = Heartbeat.read(in);
         if (context.phase() != Phase.MEMBER || context.isLeaving()) {
             return;
         }
         if (isSameSide(theirs) && theirs.number() > state.view().number()) {
-            goesTo(from, theirs);
+            prepareToYield(from, theirs);
             boolean isSure = theirs.history().receiversDigest() != Lineage.UNKNOWN;
             context.finish(
                     isSure ? End.EXCLUDED : End.DIVERGED,
@@ -288,7 +288,7 @@ public final class PartitionMerge implements MembershipListener {
         // remove it.
         if (line == state.view().line()) {
             LOG.warn("CONSORT-H206 group={} line={} gives-way-to={}", context.name(), Long.toHexString(line), from.id);
-            goesTo(from, theirs);
+            prepareToYield(from, theirs);
             if (state.isDurable()) {
                 context.notes().joinWithout(line);
             }

@@ -18,7 +18,7 @@ public final class BlockedClock {
     }
 
     /** The group is blocked from now on, or no longer. */
-    public void turn(boolean to, String why, long nowNanos) {
+    public void setBlocked(boolean to, String why, long nowNanos) {
         if (to == blocked) {
             return;
         }

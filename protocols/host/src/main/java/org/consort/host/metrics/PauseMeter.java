@@ -43,7 +43,7 @@ public final class PauseMeter {
     }
 
     /** A proposal was refused or dropped. */
-    public void fell() {
+    public void abandoned() {
         watching = made.isPresent();
     }
 
@@ -59,7 +59,7 @@ public final class PauseMeter {
     }
 
     /** Whether an epoch has started and nothing was delivered for a long time since. */
-    public boolean isStill() {
+    public boolean isPaused() {
         return made.isPresent() && warned;
     }
 

@@ -55,7 +55,7 @@ public final class Backpressure {
     }
 
     /** True if this member's submissions have to wait. */
-    public boolean holdsBack(long nowNanos) {
+    public boolean isThrottled(long nowNanos) {
         if (lagging) {
             return true;
         }
@@ -73,9 +73,9 @@ public final class Backpressure {
     }
 
     /** After every burst. */
-    public void look(long nowNanos) {
+    public void check(long nowNanos) {
         if (lagging ? caughtUp() : callbacks.lag() || divergence.queuedBytes() > limitBytes) {
-            turn(!lagging, nowNanos);
+            setLagging(!lagging, nowNanos);
         }
     }
 
@@ -86,11 +86,11 @@ public final class Backpressure {
     /** Called at every tick. Repeats the notice while this member lags, since one may be lost. */
     public void tick(long nowNanos) {
         callbacks.warnIfBlocked(nowNanos);
-        look(nowNanos);
+        check(nowNanos);
         if (!lagging) {
             return;
         }
-        tell(nowNanos);
+        notifyMembers(nowNanos);
         long done = callbacks.done();
         if (done != lastDone) {
             lastDone = done;
@@ -104,7 +104,7 @@ public final class Backpressure {
         }
     }
 
-    private void turn(boolean toLagging, long nowNanos) {
+    private void setLagging(boolean toLagging, long nowNanos) {
         lagging = toLagging;
         lastDone = callbacks.done();
         progressNanos = nowNanos;
@@ -126,10 +126,10 @@ public final class Backpressure {
         } else if (context.isStaying()) {
             submissions.open();
         }
-        tell(nowNanos);
+        notifyMembers(nowNanos);
     }
 
-    private void tell(long nowNanos) {
+    private void notifyMembers(long nowNanos) {
         sender.toMembers(FrameKind.SLOW, new ByteWriter().putByte(lagging ? 1 : 0), nowNanos);
     }
 }

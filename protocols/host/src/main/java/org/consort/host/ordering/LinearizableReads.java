@@ -193,7 +193,7 @@ public final class LinearizableReads implements MembershipListener {
     }
 
     /** Calls back the readers that may read now. */
-    public void tell() {
+    public void completeReady() {
         if (ready.isEmpty()) {
             return;
         }

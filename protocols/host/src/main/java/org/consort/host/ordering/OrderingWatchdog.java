@@ -34,7 +34,7 @@ public final class OrderingWatchdog {
     /** Until when submissions at another member count as if they were here. */
     private long waitElsewhereUntilNanos = Long.MIN_VALUE;
 
-    private String trouble = "";
+    private String warning = "";
 
     /** @param stopped receives the reason when nothing is ordered any more */
     public OrderingWatchdog(
@@ -62,10 +62,10 @@ public final class OrderingWatchdog {
             deliveredNanos = nowNanos;
         }
         String found = find(nowNanos);
-        if (found.equals(trouble)) {
+        if (found.equals(warning)) {
             return;
         }
-        trouble = found;
+        warning = found;
         if (found.isEmpty()) {
             LOG.info("group={} orders again", context.name());
         } else {
@@ -82,14 +82,14 @@ public final class OrderingWatchdog {
         }
         return "nothing was ordered for " + LIMIT_NANOS / 1_000_000_000L
                 + " s although submissions wait, so protocol '"
-                + state.published().protocol()
+                + state.namedStack().protocol()
                 + "' may have failed. If this lasts, start it anew, or another one, with: "
                 + state.forceCommand();
     }
 
     /** Members that have not ended an earlier epoch are alive, so nobody suspects them, and no protocol knows of more than its own epoch. */
     private String behind(long nowNanos) {
-        List<String> names = !pauses.isStill()
+        List<String> names = !pauses.isPaused()
                 ? List.of()
                 : peers.members().stream()
                         .filter(peer -> peer.epoch < state.epoch())
@@ -110,7 +110,7 @@ public final class OrderingWatchdog {
     public boolean hasStopped(long nowNanos) {
         return nowNanos - deliveredNanos >= LIMIT_NANOS
                 && (submissions.waitsNanos() >= LIMIT_NANOS || nowNanos < waitElsewhereUntilNanos)
-                && !backpressure.holdsBack(nowNanos);
+                && !backpressure.isThrottled(nowNanos);
     }
 
     /** Submissions wait for long at another member, which asks whether this one orders anything. */
@@ -119,7 +119,7 @@ public final class OrderingWatchdog {
     }
 
     /** Why nothing is ordered although the protocol reports no trouble; empty if it seems to work. */
-    public String trouble() {
-        return trouble;
+    public String warning() {
+        return warning;
     }
 }

@@ -202,7 +202,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     private static boolean releases(Group from, Object module) {
         try {
-            return ConsortNode.goes(from, module).get(REPLACE_SECONDS, TimeUnit.SECONDS);
+            return ConsortNode.moduleRemoving(from, module).get(REPLACE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -219,7 +219,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             came();
             return;
         }
-        var unused = ConsortNode.comes(joined.get(), module).thenAccept(inPlace -> {
+        var unused = ConsortNode.moduleAdded(joined.get(), module).thenAccept(inPlace -> {
             if (!inPlace) {
                 rejoining(() -> rejoin(joined.get()));
             }

@@ -131,7 +131,7 @@ public final class FailureDetector {
             }
         }
         for (Sign sign : all) {
-            look(sign, nowNanos, !paused);
+            check(sign, nowNanos, !paused);
         }
     }
 
@@ -140,13 +140,13 @@ public final class FailureDetector {
         for (Sign other : signs.values()) {
             if (other != first && fellSilentTogether(first, other)) {
                 excuse(first, Math.max(first.silentUntilNanos, nowNanos));
-                beginAnew(other, nowNanos);
+                reset(other, nowNanos);
             }
         }
     }
 
     /** Only once: if the others return one after the other, a dead member must not be trusted again each time. */
-    private void beginAnew(Sign silent, long nowNanos) {
+    private void reset(Sign silent, long nowNanos) {
         if (silent.excused || silent.heard) {
             return;
         }
@@ -162,7 +162,7 @@ public final class FailureDetector {
         return Math.abs(one.lastHeardNanos - other.lastHeardNanos) < timeoutNanos / 4;
     }
 
-    private void look(Sign sign, long nowNanos, boolean learn) {
+    private void check(Sign sign, long nowNanos, boolean learn) {
         if (sign.heard) {
             sign.heard = false;
             sign.excused = false;

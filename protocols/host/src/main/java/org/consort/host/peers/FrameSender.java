@@ -48,7 +48,7 @@ public final class FrameSender {
         frame.putInt(chunk.followed());
         Slab slab = Slab.of(ByteBuffer.wrap(chunk.bytes()));
         frame.putRange(slab, 0, chunk.bytes().length);
-        boolean passed = passes(to, peers.pathTo(to).channel.offer(to, frame), nowNanos);
+        boolean passed = recordIfSent(to, peers.pathTo(to).channel.offer(to, frame), nowNanos);
         frame.clear();
         slab.release();
         return passed;
@@ -64,7 +64,7 @@ public final class FrameSender {
             return Offer.BUSY;
         }
         Offer offer = path.channel.offer(to, filled);
-        passes(to, offer, nowNanos);
+        recordIfSent(to, offer, nowNanos);
         return offer;
     }
 
@@ -98,11 +98,11 @@ public final class FrameSender {
     private Offer offer(MemberId to, int kind, ByteBuffer body, long nowNanos) {
         frame.clear().putByte(kind).putInt(0).putCopy(body);
         Offer offer = peers.pathTo(to).channel.offer(to, frame);
-        passes(to, offer, nowNanos);
+        recordIfSent(to, offer, nowNanos);
         return offer;
     }
 
-    private boolean passes(MemberId to, Offer offer, long nowNanos) {
+    private boolean recordIfSent(MemberId to, Offer offer, long nowNanos) {
         if (offer != Offer.ACCEPTED) {
             return false;
         }

@@ -58,10 +58,10 @@ public final class NetworkPaths {
     private final Map<String, Transport> transports = new HashMap<>();
     private NetworkPath main;
     /** The path over the channel on whose thread the member runs. */
-    private NetworkPath near;
+    private NetworkPath threadPath;
 
     private boolean parting;
-    private String aim = "";
+    private String migrationTarget = "";
     private long nextLookNanos = Long.MIN_VALUE;
 
     public NetworkPaths(MemberContext context, Peers peers, Owner owner, NetworkPath main) {
@@ -69,7 +69,7 @@ public final class NetworkPaths {
         this.peers = peers;
         this.owner = owner;
         this.main = main;
-        this.near = main;
+        this.threadPath = main;
         open.put(main.transport, main);
         transports.putAll(context.modules().openTransports(SecurityLevel.security(main.transport)));
     }
@@ -187,10 +187,10 @@ public final class NetworkPaths {
         }
         left.clear();
         dropUnsafe();
-        if (near != main && !parting) {
+        if (threadPath != main && !parting) {
             parting = true;
             context.executor().endTurnsWith(owner::endCycle);
-            var unused = near.channel.part(context.executor()).thenRun(this::parted);
+            var unused = threadPath.channel.part(context.executor()).thenRun(this::parted);
         }
     }
 
@@ -200,7 +200,7 @@ public final class NetworkPaths {
      */
     private void dropUnsafe() {
         List.copyOf(open.values()).stream()
-                .filter(path -> !isSafe(path.transport) && !path.transport.equals(aim))
+                .filter(path -> !isSafe(path.transport) && !path.transport.equals(migrationTarget))
                 .filter(path -> open.keySet().stream()
                         .anyMatch(other -> isSafe(other)
                                 && SecurityLevel.transport(other).equals(SecurityLevel.transport(path.transport))))
@@ -234,29 +234,29 @@ public final class NetworkPaths {
                 .filter(path -> context.executor().isOn(path.channel.thread()))
                 .findFirst()
                 .ifPresent(path -> {
-                    near = path;
+                    threadPath = path;
                     path.channel.arrive();
                 });
         dropUnsafe();
-        LOG.info("group={} transport={} thread=here", context.name(), near.transport);
+        LOG.info("group={} transport={} thread=here", context.name(), threadPath.transport);
         owner.threadChanged();
         owner.endCycle();
     }
 
     /** A change to this transport is proposed. Links over it are needed, even if the group has only just left it. */
-    public void aimAt(String transport) {
-        aim = transport;
+    public void setMigrationTarget(String transport) {
+        migrationTarget = transport;
     }
 
     /** No change is proposed any more. */
-    public void giveUpAim() {
-        Optional<NetworkPath> path = at(aim);
-        aim = "";
+    public void clearMigrationTarget() {
+        Optional<NetworkPath> path = at(migrationTarget);
+        migrationTarget = "";
         path.filter(p -> p != main && !left.contains(p)).ifPresent(this::unlink);
     }
 
     private void unlink(NetworkPath path) {
-        if (!path.transport.equals(aim)) {
+        if (!path.transport.equals(migrationTarget)) {
             // Also the links to members that are gone: nothing else would close those.
             path.wanted().stream()
                     .filter(id -> !isMetHere(peers.find(id), path))
@@ -270,7 +270,7 @@ public final class NetworkPaths {
 
     /** This path is not needed after all. */
     public void drop(NetworkPath path) {
-        if (path != main && path != near && open.remove(path.transport, path)) {
+        if (path != main && path != threadPath && open.remove(path.transport, path)) {
             path.close();
         }
     }

@@ -49,9 +49,9 @@ public final class Peer {
     public long epoch;
 
     /** Line and number of the view of which its last heartbeat told; 0 if none did. */
-    public long toldLine;
+    public long viewLine;
 
-    public long toldNumber;
+    public long viewNumber;
 
     public long lastSentNanos = Long.MIN_VALUE / 2;
     public long lastHeartbeatNanos = Long.MIN_VALUE / 2;
@@ -64,11 +64,11 @@ public final class Peer {
 
     public long slowUntilNanos = Long.MIN_VALUE;
 
-    public boolean toldUp;
-    public boolean toldSuspect;
-    public boolean toldCrashed;
-    public boolean toldInContact;
-    public boolean toldNeverEntered;
+    public boolean reportedUp;
+    public boolean reportedSuspect;
+    public boolean reportedCrashed;
+    public boolean reportedInContact;
+    public boolean reportedNeverEntered;
 
     Peer(MemberId id, NetworkPath path) {
         this.id = id;
@@ -84,18 +84,18 @@ public final class Peer {
     }
 
     /** It has reported that it is in this view. */
-    public void reportedView(long line, long number) {
-        toldLine = line;
-        toldNumber = number;
+    public void setView(long line, long number) {
+        viewLine = line;
+        viewNumber = number;
     }
 
     /** The protocol knows nothing about it. */
-    public void untold() {
-        toldUp = false;
-        toldSuspect = false;
-        toldCrashed = false;
-        toldInContact = false;
-        toldNeverEntered = false;
+    public void resetReported() {
+        reportedUp = false;
+        reportedSuspect = false;
+        reportedCrashed = false;
+        reportedInContact = false;
+        reportedNeverEntered = false;
     }
 
     /** Whether it died before it had entered the view that it is in. */
@@ -111,7 +111,7 @@ public final class Peer {
 
     /** Whether it answers, as far as this member knows. */
     public boolean isAlive() {
-        return inUp && !isGone() && !toldSuspect;
+        return inUp && !isGone() && !reportedSuspect;
     }
 
     /** Whether it still answers at another address than a node of the same name. That node is a copy of its home, and not its next incarnation. */

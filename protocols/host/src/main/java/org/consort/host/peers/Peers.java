@@ -107,14 +107,14 @@ public final class Peers {
         List<String> fell = new ArrayList<>();
         for (Peer peer : all.values()) {
             if (peer.member && !view.contains(peer.id)) {
-                boolean suspect = peer.toldSuspect || peer.crashed;
+                boolean suspect = peer.reportedSuspect || peer.crashed;
                 peer.member = false;
                 peer.left = true;
                 peer.departed = suspect && !peer.crashed;
                 // The protocol's last frames to it, above all the one that excludes it, must still arrive.
                 peer.leaseUntilNanos = Math.max(peer.leaseUntilNanos, nowNanos + graceNanos);
                 peer.parting = !peer.departed;
-                peer.untold();
+                peer.resetReported();
                 peer.slowUntilNanos = Long.MIN_VALUE;
                 if (suspect || peer.disputedUntilNanos > nowNanos || peer.ejectedFromNanos != Long.MAX_VALUE) {
                     fell.add(peer.id.name());
@@ -251,7 +251,7 @@ public final class Peers {
             if (peer != null && peer.member) {
                 settle(peer, to, member.addresses().getOrDefault(to.transport, ""));
                 to.connect(peer.id, peer.address);
-                peer.toldUp = peer.outUp;
+                peer.reportedUp = peer.outUp;
             }
         }
     }

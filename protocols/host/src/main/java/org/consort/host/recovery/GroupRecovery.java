@@ -94,7 +94,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private Step step = Step.NOTHING;
     private Optional<Ending> ending = Optional.empty();
     private boolean restoring;
-    private boolean spent;
+    private boolean ignoresLog;
     private long waitsSinceNanos = Long.MAX_VALUE;
     private long line;
     private long nextSayNanos = Long.MIN_VALUE;
@@ -128,25 +128,25 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     /** The first step of every member, whatever stack is configured: what counts is the stack that the group had, and the log names it. */
     public void begin() {
         line = context.notes().takeWithout();
-        spent = line != 0;
-        if (!spent) {
+        ignoresLog = line != 0;
+        if (!ignoresLog) {
             step = Step.READING;
             // After all that the previous incarnation has yet to write: a snapshot is written on one executor and
             // published on the other.
             GroupContext.GroupExecutors executors = context.executors();
-            executors.transfer().execute(() -> executors.storage().execute(() -> reader.read(this::found)));
+            executors.transfer().execute(() -> executors.storage().execute(() -> reader.read(this::logRead)));
         }
     }
 
     // ---- 2. restore
 
-    private void found(List<LogReplay.Found> found) {
+    private void logRead(List<LogReplay.Found> found) {
         if (found.isEmpty()) {
             step = Step.NOTHING;
             return;
         }
         GroupSnapshot.Head newest = found.get(found.size() - 1).head();
-        if (transport.goesWhere(newest)) {
+        if (transport.redirectIfElsewhere(newest)) {
             return;
         }
         line = newest.view().line();
@@ -168,7 +168,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         }
         try {
             for (int i = 0; i < found.size(); i++) {
-                goOn(found.get(i), i == found.size() - 1);
+                resume(found.get(i), i == found.size() - 1);
             }
         } catch (MalformedException e) {
             context.finish(
@@ -178,17 +178,17 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         }
     }
 
-    private void goOn(LogReplay.Found found, boolean isPresent) {
+    private void resume(LogReplay.Found found, boolean isPresent) {
         GroupSnapshot.Head head = found.head();
-        Optional<Member> self = RecoveringEpoch.standsFor(head.view(), context.self());
+        Optional<Member> self = RecoveringEpoch.memberIn(head.view(), context.self());
         ResolvedStack stack = state.stackOf(head.stack()).orElseThrow();
         if (self.isEmpty()) {
             throw new IllegalStateException("a log of a group that this node was not in: " + head.view());
         }
         RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, head.epoch());
         Protocol machine = stack.factory().create(stack.settings(), self.get().id(), recovering);
-        recovering.runs(machine);
-        recovering.keeps(storage.reopen(found.files(), machine, isPresent));
+        recovering.setMachine(machine);
+        recovering.setLog(storage.reopen(found.files(), machine, isPresent));
         recoveringEpochs.add(recovering);
         found.files().replay(machine::recovered);
         machine.resume(
@@ -210,16 +210,16 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             explain();
         }
         transport.tick(nowNanos);
-        if (spent && context.phase() == Phase.JOINING) {
-            backToTheLog(nowNanos, readySinceNanos);
+        if (ignoresLog && context.phase() == Phase.JOINING) {
+            rereadLogIfNotAdmitted(nowNanos, readySinceNanos);
         }
         if (!recoveringEpochs.isEmpty() && nowNanos >= nextSayNanos) {
             nextSayNanos = nowNanos + retryNanos;
-            say(nowNanos);
+            announce(nowNanos);
         }
     }
 
-    private void say(long nowNanos) {
+    private void announce(long nowNanos) {
         List<Long> epochs =
                 recoveringEpochs.stream().map(RecoveringEpoch::epoch).toList();
         ByteWriter body = new RecoveryAnnouncement(context.introduction(), epochs).write(new ByteWriter());
@@ -290,7 +290,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     public void deadline(long nowNanos) {
-        trigger.look();
+        trigger.check();
         for (int i = 0; i < recoveringEpochs.size(); i++) {
             recoveringEpochs.get(i).deadline(nowNanos);
         }
@@ -354,19 +354,19 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         boolean changed = ending.get().changed();
         ending = Optional.empty();
         last().machine().stop().forEach(block -> block.slab().release());
-        state.endsEpoch();
+        state.advanceEpoch();
         storage.end();
-        if (!state.isHere()) {
-            transport.goesOn();
+        if (!state.isOnGroupTransport()) {
+            transport.followLog();
         } else if (changed) {
-            stepIn(next, nowNanos);
+            recoverNextEpoch(next, nowNanos);
         } else if (next.contains(context.self())) {
             step = Step.SERVING;
             LOG.info("group={} member={} log=resumed epoch={}", context.name(), context.self(), state.epoch());
             membership.resume(next);
-        } else if (RecoveringEpoch.standsFor(next, context.self()).isPresent()) {
+        } else if (RecoveringEpoch.memberIn(next, context.self()).isPresent()) {
             state.replay(next);
-            stepIn(next, nowNanos);
+            recoverNextEpoch(next, nowNanos);
         } else {
             excluded(last(), "the others continued without this node");
         }
@@ -374,15 +374,15 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /** The next epoch began, or was to begin, with an earlier incarnation of this node's member. So it has to be ended, too. */
-    private void stepIn(View view, long nowNanos) {
+    private void recoverNextEpoch(View view, long nowNanos) {
         long epoch = state.epoch();
         ResolvedStack stack = state.stack();
         RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, epoch);
         MemberId was =
-                RecoveringEpoch.standsFor(view, context.self()).orElseThrow().id();
+                RecoveringEpoch.memberIn(view, context.self()).orElseThrow().id();
         Protocol machine = stack.factory().create(stack.settings(), was, recovering);
-        recovering.runs(machine);
-        storage.open(stack.factory(), stack.settings(), machine, true).ifPresent(recovering::keeps);
+        recovering.setMachine(machine);
+        storage.open(stack.factory(), stack.settings(), machine, true).ifPresent(recovering::setLog);
         recoveringEpochs.add(recovering);
         machine.resume(new EpochStart(epoch, view, state.lastIndex() + 1, List.of(), false), nowNanos);
         recovering.returned(context.introduction(), context.now());
@@ -406,7 +406,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
      * A running group lets this node in. The node joins with a new incarnation, since the current one may have been in a view meanwhile, as
      * a recovered member. Returns true if this member ends for that.
      */
-    public boolean givesWay() {
+    public boolean yieldToRunningGroup() {
         if (step != Step.SEEKING) {
             return false;
         }
@@ -416,16 +416,16 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /** Why this node must not join a group of this line: its log belongs to another one. */
-    public Optional<String> clash(long otherLine) {
-        return RecoveryNotes.clash(line, otherLine, storage.disk().where());
+    public Optional<String> lineConflict(long otherLine) {
+        return RecoveryNotes.lineConflict(line, otherLine, storage.disk().where());
     }
 
     /**
      * This member comes into the group by joining. A log that an operator's forced change made void is set aside, since it may hold what
      * nobody else knows.
      */
-    public void comesInto(long joined) {
-        if (spent && joined != line) {
+    public void archiveIfSuperseded(long joined) {
+        if (ignoresLog && joined != line) {
             storage.setAside(line);
         }
     }
@@ -434,7 +434,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
      * Ends this member if no other lets it in for long, so that the next incarnation reads the log again. The group that it was to join may
      * be gone, or unable to continue even to admit it, and then the log may be needed.
      */
-    private void backToTheLog(long nowNanos, Optional<Long> readySinceNanos) {
+    private void rereadLogIfNotAdmitted(long nowNanos, Optional<Long> readySinceNanos) {
         long limit = 4 * context.settings().timing().suspicionNanos();
         long waits = readySinceNanos.orElse(Math.min(waitsSinceNanos, nowNanos));
         waitsSinceNanos = waits;
@@ -451,7 +451,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /** An operator forces the group to go on in this view, with what this node has. */
-    public void goOn(View forced) {
+    public void continueForced(View forced) {
         ending = Optional.of(new Ending(forced, false));
     }
 
@@ -469,7 +469,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** True if this node is in no group but has the log of one, so that it must not found another. */
     public boolean hasLog() {
-        return context.phase() == Phase.JOINING && (step == Step.SEEKING || spent);
+        return context.phase() == Phase.JOINING && (step == Step.SEEKING || ignoresLog);
     }
 
     /** True while this node looks for members that have the group's log, too. */

@@ -84,7 +84,7 @@ final class LogReplay {
                         storage.disk(), present.files().snapshotFile(), in -> GroupSnapshot.restore(in, models));
                 context.execute(() -> then.accept(found));
             } catch (OutOfMemoryError e) {
-                GroupSnapshot.outgrows(context);
+                GroupSnapshot.failOutOfMemory(context);
             } catch (IOException | RuntimeException | Error e) {
                 context.execute(
                         () -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e));

@@ -66,15 +66,15 @@ final class RecoveringEpoch implements ProtocolContext {
     }
 
     /** The identity of this node's member in a view from before the crash; empty if it is not in that view. */
-    static Optional<Member> standsFor(View view, MemberId self) {
+    static Optional<Member> memberIn(View view, MemberId self) {
         return view.member(self.name());
     }
 
-    void runs(Protocol made) {
+    void setMachine(Protocol made) {
         machine = made;
     }
 
-    void keeps(EpochLog opened) {
+    void setLog(EpochLog opened) {
         epochLog = opened;
     }
 
@@ -109,7 +109,7 @@ final class RecoveringEpoch implements ProtocolContext {
 
     /** After every burst. */
     void burstEnd(long nowNanos) {
-        tellLinks(nowNanos);
+        reportLinks(nowNanos);
         machine().burstEnd(nowNanos);
     }
 
@@ -121,7 +121,7 @@ final class RecoveringEpoch implements ProtocolContext {
     }
 
     /** Tells the machine which links went up or down. */
-    private void tellLinks(long nowNanos) {
+    private void reportLinks(long nowNanos) {
         for (Map.Entry<String, MemberId> one : present.entrySet()) {
             if (one.getValue().equals(context.self())) {
                 continue;

@@ -26,24 +26,24 @@ final class RecoveryTransport {
     }
 
     /** True if the log says that the group runs on another transport than this member. Then the next incarnation starts there. */
-    boolean goesWhere(GroupSnapshot.Head newest) {
+    boolean redirectIfElsewhere(GroupSnapshot.Head newest) {
         String here = state.mainPath().transport;
         String there = newest.stack().transport();
-        if (there.equals(here) || context.notes().isToldOf(newest.epoch(), here)) {
+        if (there.equals(here) || context.notes().isRedirectedTo(newest.epoch(), here)) {
             return false;
         }
-        goTo(there);
+        redirectTo(there);
         return true;
     }
 
     /** After the end of what this node had on disk, the group's log continues over another transport. */
-    void goesOn() {
-        String transport = state.published().transport();
+    void followLog() {
+        String transport = state.namedStack().transport();
         context.notes().continuesOn(state.epoch(), transport);
-        goTo(transport);
+        redirectTo(transport);
     }
 
-    private void goTo(String transport) {
+    private void redirectTo(String transport) {
         String why = "this node's log says that the group runs on transport '" + transport + "'";
         wanted = transport;
         nextMoveNanos = context.now() + context.settings().timing().suspicionNanos();
@@ -59,7 +59,7 @@ final class RecoveryTransport {
     /** Tries again what did not work. */
     void tick(long nowNanos) {
         if (isLooking() && !wanted.isEmpty() && nowNanos >= nextMoveNanos) {
-            goTo(wanted);
+            redirectTo(wanted);
         }
     }
 

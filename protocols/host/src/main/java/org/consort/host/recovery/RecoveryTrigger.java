@@ -23,7 +23,7 @@ final class RecoveryTrigger {
     }
 
     /** Now and then. The time begins anew when the group continues. */
-    void look() {
+    void check() {
         if (state.stalled().isEmpty()) {
             sinceNanos = Long.MAX_VALUE;
         }

@@ -49,7 +49,7 @@ public final class RemainingCopies {
     /** A round ends when something new is learned. Requests repeat its number, since old ones can arrive late. */
     private long round;
 
-    private final long patienceNanos;
+    private final long quietNanos;
     private boolean hasMajority;
     /** When the group last had enough members, or something new was learned. */
     private long changedNanos;
@@ -69,7 +69,7 @@ public final class RemainingCopies {
         this.peers = peers;
         this.listener = listener;
         this.round = context.environment().random() >>> 2;
-        this.patienceNanos = 2 * context.settings().timing().suspicionNanos();
+        this.quietNanos = 2 * context.settings().timing().suspicionNanos();
     }
 
     /** A node asks this member to let it in. */
@@ -157,7 +157,7 @@ public final class RemainingCopies {
                 .member(name)
                 .map(Member::id)
                 .map(peers::find)
-                .filter(peer -> peer.outUp && !peer.isGone() && !peer.toldSuspect)
+                .filter(peer -> peer.outUp && !peer.isGone() && !peer.reportedSuspect)
                 .isPresent();
     }
 
@@ -171,7 +171,7 @@ public final class RemainingCopies {
     }
 
     /** Names of the members that are back without the group's state, but can't say who else may have it. */
-    public Set<String> forgetful() {
+    public Set<String> withoutFiles() {
         Set<String> names = new TreeSet<>(confirmed);
         names.removeIf(name -> !asking.containsKey(name) || hasNothing(name));
         return names;
@@ -186,14 +186,14 @@ public final class RemainingCopies {
             change(nowNanos);
         } else if (was != hasMajority) {
             change(nowNanos);
-        } else if (nowNanos - changedNanos < (hasMajority ? MAJORITY_FACTOR : 1) * patienceNanos) {
+        } else if (nowNanos - changedNanos < (hasMajority ? MAJORITY_FACTOR : 1) * quietNanos) {
             return;
         } else if (!isLastRound) {
             isLastRound = true;
             nextRound();
 
             listener.lastRoundBegins();
-        } else if (noOtherNodeHasState() && begins()) {
+        } else if (noOtherNodeHasState() && isInitiator()) {
             change(nowNanos);
             continueOrYield();
         } else {
@@ -218,7 +218,7 @@ public final class RemainingCopies {
      * One member has to begin: if two continued alone, one of them would have to give up what it has ordered since. It is the oldest of those that are in the
      * newest view, since others may not know all members.
      */
-    private boolean begins() {
+    private boolean isInitiator() {
         long newest = state.view().members().stream()
                 .filter(this::isInReach)
                 .mapToLong(this::viewNumber)
@@ -234,6 +234,6 @@ public final class RemainingCopies {
     /** The number of the view that a member is in, as far as it has told. */
     private long viewNumber(Member member) {
         Peer peer = peers.find(member.id());
-        return peer == null ? state.view().number() : peer.toldNumber;
+        return peer == null ? state.view().number() : peer.viewNumber;
     }
 }

@@ -59,8 +59,8 @@ public final class TransportRedirect {
     private void opened(String transport, String why) {
         opening = false;
         if (context.phase() == Phase.JOINING && !hasSponsor.getAsBoolean()) {
-            context.status().runsOn(transport);
-            context.notes().moves();
+            context.status().setTransport(transport);
+            context.notes().keepForRedirect();
             context.finish(
                     End.MOVED,
                     why + "; this node looks for the group on '" + transport + "' now, not on '"

@@ -138,13 +138,13 @@ public final class ForcedStackChange {
                             Outcome.Reason.REFUSED, "this node forces another change already; wait for its outcome"));
             return;
         }
-        ProtocolStack stack = context.security().inner(wanted, here());
-        if (!stack.transport().equals(here())) {
+        ProtocolStack stack = context.security().inner(wanted, currentTransport());
+        if (!stack.transport().equals(currentTransport())) {
             settle(
                     outcome,
                     new Outcome.NotExecuted<>(
                             Outcome.Reason.REFUSED,
-                            "force keeps the transport and its security, which are '" + here()
+                            "force keeps the transport and its security, which are '" + currentTransport()
                                     + "': force the protocol first, then change those without force"));
             return;
         }
@@ -160,7 +160,7 @@ public final class ForcedStackChange {
     /** The blocked members have all that is left of the group's state: the one that holds most continues with the present stack. */
     public void continueWithRemainingCopies() {
         if (task == null) {
-            ProtocolStack stack = state.published();
+            ProtocolStack stack = state.namedStack();
             ask(new Task(context.environment().random(), stack, false, true, new CompletableFuture<>()));
         }
     }
@@ -188,7 +188,7 @@ public final class ForcedStackChange {
     }
 
     /** Why the group can't order anything; empty if it can. */
-    private String wedged() {
+    private String whyBlocked() {
         if (recovery.isSeeking()) {
             return "it is recovered from its members' logs, and too few of them have returned";
         }
@@ -197,7 +197,7 @@ public final class ForcedStackChange {
                 : state.stalled();
     }
 
-    private UndeliveredTail held() {
+    private UndeliveredTail undeliveredTail() {
         return recovery.isSeeking() ? recovery.salvage() : state.protocol().salvage();
     }
 
@@ -269,28 +269,28 @@ public final class ForcedStackChange {
                 token,
                 state.epoch(),
                 state.lastIndex(),
-                held().standing(),
-                wedged(),
-                clash(stack, by).orElse(""));
+                undeliveredTail().standing(),
+                whyBlocked(),
+                refusal(stack, by).orElse(""));
     }
 
     private long timeoutNanos() {
         return context.settings().timing().suspicionNanos();
     }
 
-    private String here() {
+    private String currentTransport() {
         return state.mainPath().transport;
     }
 
-    private Optional<String> clash(ProtocolStack stack, MemberId by) {
+    private Optional<String> refusal(ProtocolStack stack, MemberId by) {
         GroupSecurity security = context.security();
-        boolean changesNothing = stack.equals(state.published()) && remainingCopies.noOtherNodeHasState();
+        boolean changesNothing = stack.equals(state.namedStack()) && remainingCopies.noOtherNodeHasState();
         if (!security.mayChange(by.name()) && !changesNothing) {
             return Optional.of(security.onlyOperators(by.name()));
         }
-        return stack.transport().equals(here())
-                ? state.clash(stack, state.alone(0, true))
-                : Optional.of("it runs over transport '" + here() + "', and force keeps the transport");
+        return stack.transport().equals(currentTransport())
+                ? state.refusal(stack, state.viewAlone(0, true))
+                : Optional.of("it runs over transport '" + currentTransport() + "', and force keeps the transport");
     }
 
     /** Once all reachable members have answered, tells the one that holds most to continue. */
@@ -336,27 +336,27 @@ public final class ForcedStackChange {
 
     /** Seals the epoch with what this member holds, and continues alone. */
     private Done seal(Go go, MemberId by) {
-        Optional<String> clash = clash(go.stack(), by);
+        Optional<String> clash = refusal(go.stack(), by);
         if (!go.isAutomatic() && View.forces(state.view().line()) == View.forces(~0L)) {
             clash = Optional.of("the group was forced too often: found it anew");
         }
-        String wedged = wedged();
+        String wedged = whyBlocked();
         if (clash.isPresent() || wedged.isEmpty() && !go.insists()) {
             String why = clash.orElse(
                     "the protocol orders again at " + context.self().name());
             return new Done(go.token(), 0, 0, 0, List.of(), why);
         }
         View before = state.view();
-        int salvaged = salvage(held());
+        int salvaged = salvage(undeliveredTail());
         long last = state.lastIndex();
         Set<String> names = new TreeSet<>();
         List.of(before, state.view()).forEach(view -> view.members().forEach(member -> names.add(member.name())));
-        View view = state.alone(last + 1, go.isAutomatic());
+        View view = state.viewAlone(last + 1, go.isAutomatic());
         long epoch = state.epoch() + 1;
         stackChange.forget();
         if (recovery.isSeeking()) {
-            state.restack(go.stack());
-            recovery.goOn(view);
+            state.forceStack(go.stack());
+            recovery.continueForced(view);
         } else {
             context.counters().add(Count.FORCED);
             membership.force(go.stack(), view);

@@ -117,7 +117,7 @@ public final class StackChange implements MembershipListener {
                             "this node is not in the group: " + context.status().stateDetail()));
             return;
         }
-        String stopped = orderingWatchdog.trouble();
+        String stopped = orderingWatchdog.warning();
         if (!stopped.isEmpty()) {
             settle(
                     outcome,
@@ -126,7 +126,7 @@ public final class StackChange implements MembershipListener {
             return;
         }
         ProtocolStack stack = context.security().inner(wanted, state.mainPath().transport);
-        Optional<String> clash = state.clash(stack, state.view());
+        Optional<String> clash = state.refusal(stack, state.view());
         if (clash.isPresent()) {
             settle(
                     outcome,
@@ -147,7 +147,7 @@ public final class StackChange implements MembershipListener {
     public void restart(CompletableFuture<Outcome<StackChangeResult>> outcome) {
         long token = context.environment().random();
         own.put(token, outcome);
-        ProtocolStack present = state.published();
+        ProtocolStack present = state.namedStack();
         submit(new StackEntry.Proposal(token, present, true)).thenAccept(result -> {
             if (!(result instanceof Outcome.Done)) {
                 context.execute(() ->
@@ -166,14 +166,14 @@ public final class StackChange implements MembershipListener {
     /** The log has an entry that {@code origin} submitted. The payload is borrowed. */
     public void entry(ByteReader in, Member origin, long index) {
         try {
-            take(StackEntry.read(in), origin, index);
+            applyEntry(StackEntry.read(in), origin, index);
         } catch (MalformedException e) {
             // The same bytes are refused by the same rule at every member, so the replicas stay equal.
             context.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
         }
     }
 
-    private void take(StackEntry entry, Member origin, long index) {
+    private void applyEntry(StackEntry entry, Member origin, long index) {
         Optional<StackVote.Decision> decision;
         if (entry instanceof StackEntry.Proposal proposal) {
             LOG.info(
@@ -186,7 +186,7 @@ public final class StackChange implements MembershipListener {
             Optional<String> flaw = SecurityLevel.flaw(proposal.stack().transport());
             decision = flaw.isPresent()
                     ? StackVote.refusal(proposal.token(), flaw.get())
-                    : vote.proposed(proposal, origin.name(), state.published());
+                    : vote.proposed(proposal, origin.name(), state.namedStack());
             if (decision.isEmpty()) {
                 pauses.proposed(context.now());
                 answer(state.view());
@@ -198,17 +198,17 @@ public final class StackChange implements MembershipListener {
             decision = Optional.empty();
         }
         if (decision.isPresent()) {
-            judge(decision.get());
+            applyDecision(decision.get());
         }
     }
 
-    private void judge(StackVote.Decision decision) {
+    private void applyDecision(StackVote.Decision decision) {
         if (decision instanceof StackVote.Decision.Refusal refusal) {
             LOG.info("group={} stack=unchanged why=\"{}\"", context.name(), refusal.why());
             if (vote.pending().isEmpty() && vote.decided().isEmpty()) {
                 epochs.dropPrepared();
                 migration.drop();
-                pauses.fell();
+                pauses.abandoned();
             }
             conclude(refusal.token(), new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, refusal.why()));
         }
@@ -249,10 +249,10 @@ public final class StackChange implements MembershipListener {
             return;
         }
         StackEntry.Proposal proposal = vote.pending().get();
-        Optional<TransportMigration.Readiness> readiness = migration.look(state.view(), vote.endpoints());
+        Optional<TransportMigration.Readiness> readiness = migration.readiness(state.view(), vote.endpoints());
         if (readiness.isPresent()) {
             owedFor = 0;
-            Optional<String> clash = readiness.get().refusal().or(() -> unwanted(vote.origin(), proposal.again()));
+            Optional<String> clash = readiness.get().refusal().or(() -> unauthorized(vote.origin(), proposal.again()));
             if (clash.isEmpty()) {
                 clash = prepare(proposal.stack(), state.view());
             }
@@ -264,7 +264,7 @@ public final class StackChange implements MembershipListener {
      * Why this node accepts no change from a member. It always accepts another epoch of the same stack, which a bundle update at that
      * member needs and which changes nothing.
      */
-    private Optional<String> unwanted(String by, boolean again) {
+    private Optional<String> unauthorized(String by, boolean again) {
         GroupSecurity security = context.security();
         return again || security.mayChange(by) ? Optional.empty() : Optional.of(security.onlyOperators(by));
     }
@@ -272,7 +272,7 @@ public final class StackChange implements MembershipListener {
     /** Creates the machine of the next epoch, idle. Returns the reason if this member could not run it. */
     private Optional<String> prepare(ProtocolStack wanted, View view) {
         epochs.dropPrepared();
-        Optional<String> clash = state.clash(wanted, view);
+        Optional<String> clash = state.refusal(wanted, view);
         if (clash.isPresent()) {
             return clash;
         }
@@ -290,13 +290,13 @@ public final class StackChange implements MembershipListener {
     public void tick() {
         answerIfReady();
         if (vote.pending().isEmpty() || context.now() >= heldUntilNanos) {
-            letGo();
+            releaseSubmissions();
         }
         StackEntry.Answer answer = unsent;
         if (answer == null || context.phase() != Phase.MEMBER) {
             return;
         }
-        letGo();
+        releaseSubmissions();
         CompletableFuture<Outcome<ByteBuffer>> taken = submit(answer);
         // A refusal is known immediately: the submission queue is full, or closed for now.
         boolean refused = taken.isDone() && taken.join() instanceof Outcome.NotExecuted<?>;
@@ -316,10 +316,10 @@ public final class StackChange implements MembershipListener {
         return heldUntilNanos;
     }
 
-    private void letGo() {
+    private void releaseSubmissions() {
         if (heldUntilNanos != Long.MAX_VALUE) {
             heldUntilNanos = Long.MAX_VALUE;
-            submissions.letGo();
+            submissions.release();
         }
     }
 
@@ -351,7 +351,7 @@ public final class StackChange implements MembershipListener {
         }
         long epoch = epochs.number() + 1;
         long lastIndex = state.lastIndex();
-        pauses.changed(new PauseMeter.Change(epoch, lastIndex, change.stack(), state.published()));
+        pauses.changed(new PauseMeter.Change(epoch, lastIndex, change.stack(), state.namedStack()));
         boolean migrates = switchTo(change, path.get());
         // No vote waits for this answer. It is the first entry of the new epoch, and so shows that the stack works.
         unsent = new StackEntry.Answer(change.token(), state.view().number(), true, "");
@@ -366,7 +366,7 @@ public final class StackChange implements MembershipListener {
 
     /** Returns true if the group has moved to another network path. */
     private boolean switchTo(StackVote.Decision.Change change, NetworkPath path) {
-        state.runsOn(next(change.stack(), path), change.stack().transport());
+        state.setStack(next(change.stack(), path), change.stack().transport());
         state.stalled("");
         boolean migrates = path != paths.main();
         if (migrates) {
@@ -406,7 +406,7 @@ public final class StackChange implements MembershipListener {
         vote.forget();
 
         migration.drop();
-        pauses.fell();
+        pauses.abandoned();
         owedFor = 0;
         unsent = null;
         fallen.ifPresent(token -> conclude(

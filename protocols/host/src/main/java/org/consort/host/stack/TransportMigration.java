@@ -83,7 +83,7 @@ final class TransportMigration {
             return;
         }
         to = transport;
-        paths.aimAt(to);
+        paths.setMigrationTarget(to);
         if (!context.modules().hasTransport(to)) {
             failure = Optional.of("it has no transport '" + SecurityLevel.transport(to) + "', only "
                     + new TreeSet<>(context.modules()
@@ -117,7 +117,7 @@ final class TransportMigration {
     }
 
     /** Whether this member is ready in a view, once that is known; empty until then. */
-    Optional<Readiness> look(View view, Map<Integer, String> endpoints) {
+    Optional<Readiness> readiness(View view, Map<Integer, String> endpoints) {
         if (to.isEmpty()) {
             return Optional.of(Readiness.READY);
         }
@@ -215,7 +215,7 @@ final class TransportMigration {
 
     /** The group has moved to the transport. */
     void arrived() {
-        paths.giveUpAim();
+        paths.clearMigrationTarget();
         to = "";
         token = 0;
     }
@@ -224,7 +224,7 @@ final class TransportMigration {
     void drop() {
         if (!to.isEmpty()) {
             LOG.info("group={} transport={} not needed", context.name(), to);
-            paths.giveUpAim();
+            paths.clearMigrationTarget();
             if (ours) {
                 paths.at(to).ifPresent(paths::drop);
             }

@@ -146,7 +146,7 @@ public final class GroupState implements GroupSnapshot.Source {
         GroupSnapshot.Head head = new GroupSnapshot.Head(
                 epoch(),
                 lastIndex(),
-                published(),
+                namedStack(),
                 view(),
                 voteBytes.toBytes(),
                 duplicates.toBytes(),
@@ -220,7 +220,7 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /** The next view, with this member alone. If the group continues by itself, its line prevails over no other that was forced as often. */
-    public View alone(long index, boolean isAutomatic) {
+    public View viewAlone(long index, boolean isAutomatic) {
         View now = view();
         Member is = context.introduction();
         int rank = now.rankOf(context.self());
@@ -262,12 +262,12 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /** The same, as the log names it. */
-    public ProtocolStack published() {
+    public ProtocolStack namedStack() {
         return stack.over(transport);
     }
 
     /** Whether the group runs on the transport that this member is on. */
-    public boolean isHere() {
+    public boolean isOnGroupTransport() {
         return transport.equals(mainPath().transport);
     }
 
@@ -277,8 +277,8 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /** Why this member could not continue with another stack in a view; empty if it could. */
-    public Optional<String> clash(ProtocolStack wanted, View view) {
-        return validator.clash(wanted, view, stack);
+    public Optional<String> refusal(ProtocolStack wanted, View view) {
+        return validator.refusal(wanted, view, stack);
     }
 
     /** The stack as it would run here on this network path; empty if its protocol is not installed. */
@@ -287,7 +287,7 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /** The group runs on this stack from now on, over this transport. */
-    public void runsOn(ResolvedStack next, String over) {
+    public void setStack(ResolvedStack next, String over) {
         stack = next;
         transport = over;
     }
@@ -296,7 +296,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Takes over what a snapshot has besides the models' states. Returns the reason if it can't. */
     public Optional<String> adopt(GroupSnapshot.Head head) {
-        Optional<String> missing = run(head.stack());
+        Optional<String> missing = adoptStack(head.stack());
         if (missing.isPresent()) {
             return missing;
         }
@@ -317,7 +317,7 @@ public final class GroupState implements GroupSnapshot.Source {
             return Optional.empty();
         }
         adoptedEpoch++;
-        return run(decided.get().stack()).or(this::elsewhere);
+        return adoptStack(decided.get().stack()).or(this::otherTransport);
     }
 
     /** Applies a view without this node. */
@@ -330,24 +330,26 @@ public final class GroupState implements GroupSnapshot.Source {
      * Why this node can't follow the group from here. It then has to ask again on the transport that the group runs on now, like a new
      * joiner.
      */
-    public Optional<String> elsewhere() {
-        return isHere() ? Optional.empty() : Optional.of("the group runs on transport '" + transport + "' now");
+    public Optional<String> otherTransport() {
+        return isOnGroupTransport()
+                ? Optional.empty()
+                : Optional.of("the group runs on transport '" + transport + "' now");
     }
 
     /** Takes over another stack if the log has decided so. Returns true if it did; the epoch is over then. */
     public boolean followChange() {
         Optional<StackVote.Decision.Change> decided = vote.takeDecided();
-        decided.flatMap(made -> run(made.stack())).ifPresent(lost -> context.finish(End.FAILED, lost));
+        decided.flatMap(made -> adoptStack(made.stack())).ifPresent(lost -> context.finish(End.FAILED, lost));
         decided.ifPresent(made -> applier.moved(made.moved(view())));
         return decided.isPresent();
     }
 
     /** The epoch that this node follows without being a member is over. */
-    public void endsEpoch() {
+    public void advanceEpoch() {
         adoptedEpoch++;
     }
 
-    private Optional<String> run(ProtocolStack on) {
+    private Optional<String> adoptStack(ProtocolStack on) {
         transport = on.transport();
         Optional<ResolvedStack> adopted = stackOf(on);
         adopted.ifPresent(found -> stack = found);
@@ -357,8 +359,8 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /** Called after a forced change: this is the stack from now on, and it is not stalled yet. */
-    public void restack(ProtocolStack forced) {
-        run(forced).ifPresent(lost -> {
+    public void forceStack(ProtocolStack forced) {
+        adoptStack(forced).ifPresent(lost -> {
             throw new IllegalStateException(lost);
         });
         epochs.dropPrepared();
@@ -395,7 +397,7 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /** This node can't take part as long as this protocol is being replaced here. */
-    public void replaces(String type) {
+    public void stallForUpdate(String type) {
         stalled("protocol '" + type + "' is being replaced at this node", false);
     }
 
@@ -429,7 +431,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** The command that starts the group's present protocol anew. */
     public String forceCommand() {
-        ProtocolStack present = published();
+        ProtocolStack present = namedStack();
         StringBuilder words = new StringBuilder(present.protocol());
         new TreeMap<>(present.settings())
                 .forEach((key, value) ->

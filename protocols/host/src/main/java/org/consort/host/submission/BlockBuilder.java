@@ -120,7 +120,7 @@ final class BlockBuilder {
         lastToTake = nextSeq - 1;
     }
 
-    void letGo() {
+    void release() {
         lastToTake = Long.MAX_VALUE;
     }
 

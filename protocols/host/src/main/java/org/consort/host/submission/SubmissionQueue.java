@@ -242,7 +242,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** What is submitted from now on is not taken before {@link #letGo}; what waits already is. */
+    /** What is submitted from now on is not taken before {@link #release}; what waits already is. */
     public void hold() {
         lock.lock();
         try {
@@ -255,11 +255,11 @@ public final class SubmissionQueue {
     }
 
     /** Ends {@link #hold}. */
-    public void letGo() {
+    public void release() {
         lock.lock();
         try {
             for (BlockBuilder builder : levels) {
-                builder.letGo();
+                builder.release();
             }
         } finally {
             lock.unlock();

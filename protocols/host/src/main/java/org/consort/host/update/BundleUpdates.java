@@ -71,17 +71,17 @@ public final class BundleUpdates {
      *
      * @return true when the group no longer uses it and waits for another version; false if the group can't continue without it
      */
-    public CompletableFuture<Boolean> goes(Object module) {
+    public CompletableFuture<Boolean> moduleRemoving(Object module) {
         if (module instanceof ModelFactory factory) {
-            return then(Chain.MODULES, () -> modelGoes(factory));
+            return enqueue(Chain.MODULES, () -> modelRemoving(factory));
         }
         if (module instanceof ProtocolFactory factory) {
             // Immediately: other commands may take long, and a vote for this protocol may come first.
             host.modules().remember(factory);
-            return then(Chain.MODULES, () -> protocolGoes(factory));
+            return enqueue(Chain.MODULES, () -> protocolRemoving(factory));
         }
         if (module instanceof Transport transport) {
-            return then(Chain.TRANSPORT, () -> transportGoes(transport));
+            return enqueue(Chain.TRANSPORT, () -> transportRemoving(transport));
         }
         return CompletableFuture.completedFuture(true);
     }
@@ -91,22 +91,22 @@ public final class BundleUpdates {
      *
      * @return true when the group uses it or does not need it; false if the group can't continue with it
      */
-    public CompletableFuture<Boolean> comes(Object module) {
+    public CompletableFuture<Boolean> moduleAdded(Object module) {
         if (module instanceof ModelFactory factory) {
-            return then(Chain.MODULES, () -> modelComes(factory));
+            return enqueue(Chain.MODULES, () -> modelAdded(factory));
         }
         if (module instanceof ProtocolFactory factory) {
-            return then(Chain.MODULES, () -> protocolComes(factory));
+            return enqueue(Chain.MODULES, () -> protocolAdded(factory));
         }
         if (module instanceof Transport transport) {
-            return then(Chain.TRANSPORT, () -> transportComes(transport));
+            return enqueue(Chain.TRANSPORT, () -> transportAdded(transport));
         }
         return CompletableFuture.completedFuture(true);
     }
 
     /** Returns true if no member can start now because a module is missing. Then {@code retry} runs when the module may be back. */
-    public boolean delay(Runnable retry) {
-        List<String> absent = absent();
+    public boolean delayStart(Runnable retry) {
+        List<String> absent = missingModules();
         if (absent.isEmpty()) {
             return false;
         }
@@ -119,15 +119,15 @@ public final class BundleUpdates {
     }
 
     /** Ends a member that started while a module was being removed. */
-    public void check(MemberContext begun) {
-        List<String> absent = absent();
+    public void endIfModuleMissing(MemberContext begun) {
+        List<String> absent = missingModules();
         if (!absent.isEmpty()) {
             begun.finish(End.RENEWED, String.join(", ", absent) + " went away");
         }
     }
 
     /** The missing modules that a member needs before it can start. */
-    private List<String> absent() {
+    private List<String> missingModules() {
         List<String> all = new ArrayList<>();
         models.absent().forEach(name -> all.add("model '" + name + "'"));
         if (isAway(status.transport())) {
@@ -148,7 +148,7 @@ public final class BundleUpdates {
         TRANSPORT
     }
 
-    private synchronized CompletableFuture<Boolean> then(Chain chain, Supplier<CompletableFuture<Boolean>> command) {
+    private synchronized CompletableFuture<Boolean> enqueue(Chain chain, Supplier<CompletableFuture<Boolean>> command) {
         CompletableFuture<Boolean> next = last.getOrDefault(chain, CompletableFuture.completedFuture(true))
                 .handle((done, failure) -> true)
                 .thenCompose(before -> command.get())
@@ -163,7 +163,7 @@ public final class BundleUpdates {
         return next;
     }
 
-    private CompletableFuture<Boolean> modelGoes(ModelFactory factory) {
+    private CompletableFuture<Boolean> modelRemoving(ModelFactory factory) {
         Optional<ModelSlot> slot = models.slotOf(factory);
         if (slot.isEmpty()) {
             return CompletableFuture.completedFuture(true);
@@ -171,20 +171,20 @@ public final class BundleUpdates {
         if (host.settings().replaceNanos() == 0) {
             return CompletableFuture.completedFuture(false);
         }
-        missing("model '" + slot.get().name() + "'");
+        startTimeout("model '" + slot.get().name() + "'");
         CompletableFuture<Boolean> gone = new CompletableFuture<>();
-        if (!inMember((member, done) -> member.models().goes(slot.get(), done), gone)) {
+        if (!runInMember((member, done) -> member.models().removing(slot.get(), done), gone)) {
             slot.get().leave(ModelBundleUpdates.refusal(slot.get().name()));
             gone.complete(true);
         }
         return gone.whenComplete((may, failure) -> {
             if (failure != null || !may) {
-                found("model '" + slot.get().name() + "'");
+                cancelTimeout("model '" + slot.get().name() + "'");
             }
         });
     }
 
-    private CompletableFuture<Boolean> modelComes(ModelFactory factory) {
+    private CompletableFuture<Boolean> modelAdded(ModelFactory factory) {
         Optional<ModelSlot> slot = models.slot(factory.name());
         if (slot.isEmpty() || slot.get().model().isPresent()) {
             return CompletableFuture.completedFuture(true);
@@ -197,7 +197,7 @@ public final class BundleUpdates {
             return CompletableFuture.completedFuture(false);
         }
         Optional<String> clash = new ModuleVersion(factory.name(), factory.wire())
-                .clash("model", slot.get().wireVersion());
+                .mismatch("model", slot.get().wireVersion());
         if (clash.isPresent()) {
             LOG.error("CONSORT-H605 group={} {}", host.asked().name(), clash.get());
             running.get()
@@ -208,39 +208,39 @@ public final class BundleUpdates {
         }
         slot.get().enter(factory);
         CompletableFuture<Boolean> back = new CompletableFuture<>();
-        if (!inMember((member, done) -> member.models().comes(slot.get(), done), back)) {
+        if (!runInMember((member, done) -> member.models().added(slot.get(), done), back)) {
             back.complete(true);
         }
         return back.thenApply(serves -> {
             slot.get().serve();
-            found("model '" + factory.name() + "'");
+            cancelTimeout("model '" + factory.name() + "'");
             return serves;
         });
     }
 
-    private CompletableFuture<Boolean> protocolGoes(ProtocolFactory factory) {
+    private CompletableFuture<Boolean> protocolRemoving(ProtocolFactory factory) {
         String type = factory.type();
         if (host.settings().replaceNanos() == 0) {
             host.modules().giveUp(type);
             return CompletableFuture.completedFuture(!type.equals(status.stack().protocol()));
         }
         String what = PROTOCOL + type + "'";
-        missing(what);
+        startTimeout(what);
         CompletableFuture<Boolean> gone = new CompletableFuture<>();
-        if (!inMember((member, done) -> member.protocol().goes(factory, done), gone)) {
+        if (!runInMember((member, done) -> member.protocol().removing(factory, done), gone)) {
             gone.complete(true);
         }
         return gone.whenComplete((may, failure) -> {
             if (failure != null || !may) {
-                found(what);
+                cancelTimeout(what);
             }
         });
     }
 
-    private CompletableFuture<Boolean> protocolComes(ProtocolFactory factory) {
-        found(PROTOCOL + factory.type() + "'");
+    private CompletableFuture<Boolean> protocolAdded(ProtocolFactory factory) {
+        cancelTimeout(PROTOCOL + factory.type() + "'");
         CompletableFuture<Boolean> back = new CompletableFuture<>();
-        if (!inMember((member, done) -> member.protocol().comes(factory, done), back)) {
+        if (!runInMember((member, done) -> member.protocol().added(factory, done), back)) {
             back.complete(true);
         }
         return back;
@@ -250,7 +250,7 @@ public final class BundleUpdates {
      * A group may have several network paths over one transport, at different security levels: the one that it runs on, and those that it
      * ran on before.
      */
-    private CompletableFuture<Boolean> transportGoes(Transport transport) {
+    private CompletableFuture<Boolean> transportRemoving(Transport transport) {
         List<ReplaceableTransport> transports = host.modules().transportsOf(transport);
         List<ReplaceableTransport> needed =
                 transports.stream().filter(this::isNeeded).toList();
@@ -259,7 +259,7 @@ public final class BundleUpdates {
         }
         CompletableFuture<?>[] aside = transports.stream()
                 .filter(replaceableTransport -> !needed.contains(replaceableTransport))
-                .map(BundleUpdates::aside)
+                .map(BundleUpdates::suspendUnused)
                 .toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(aside).thenCombine(leave(needed), (done, may) -> may);
     }
@@ -269,12 +269,13 @@ public final class BundleUpdates {
             return CompletableFuture.completedFuture(true);
         }
         needed.forEach(ReplaceableTransport::leave);
-        missing(TRANSPORT);
+        startTimeout(TRANSPORT);
         CompletableFuture<Boolean> gone = new CompletableFuture<>();
         List<ReplaceableChannel> channels = needed.stream()
                 .flatMap(transport -> transport.channel().stream())
                 .toList();
-        if (channels.isEmpty() || !inMember((member, done) -> member.transport().goes(channels, done), gone)) {
+        if (channels.isEmpty()
+                || !runInMember((member, done) -> member.transport().removing(channels, done), gone)) {
             gone.complete(true);
         }
         return gone;
@@ -297,7 +298,7 @@ public final class BundleUpdates {
     }
 
     /** Removes a transport on which other nodes may only look for the group. Its links break, and are restored with the next version. */
-    private static CompletableFuture<Void> aside(ReplaceableTransport transport) {
+    private static CompletableFuture<Void> suspendUnused(ReplaceableTransport transport) {
         transport.leave();
         return transport
                 .channel()
@@ -305,7 +306,7 @@ public final class BundleUpdates {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    private CompletableFuture<Boolean> transportComes(Transport transport) {
+    private CompletableFuture<Boolean> transportAdded(Transport transport) {
         List<ReplaceableTransport> transports = host.modules().transportsFor(transport);
         if (transports.isEmpty()) {
             return CompletableFuture.completedFuture(true);
@@ -320,14 +321,14 @@ public final class BundleUpdates {
                     any.address());
             return CompletableFuture.completedFuture(false);
         }
-        found(TRANSPORT);
+        cancelTimeout(TRANSPORT);
         transports.forEach(replaceableTransport -> replaceableTransport.enter(transport));
         CompletableFuture<Boolean> back = new CompletableFuture<>();
         BiConsumer<Running, CompletableFuture<Boolean>> goOn = (member, done) -> {
-            member.transport().back();
+            member.transport().resumed();
             done.complete(true);
         };
-        if (!inMember(goOn, back)) {
+        if (!runInMember(goOn, back)) {
             back.complete(true);
         }
         return back;
@@ -337,7 +338,8 @@ public final class BundleUpdates {
      * Queues a command for the current member's thread. Returns false if there is no member. {@code done} completes with true if the member
      * ends first.
      */
-    private boolean inMember(BiConsumer<Running, CompletableFuture<Boolean>> command, CompletableFuture<Boolean> done) {
+    private boolean runInMember(
+            BiConsumer<Running, CompletableFuture<Boolean>> command, CompletableFuture<Boolean> done) {
         Optional<Running> member = running.get();
         member.ifPresent(present -> {
             present.context().execute(() -> command.accept(present, done));
@@ -346,30 +348,30 @@ public final class BundleUpdates {
         return member.isPresent();
     }
 
-    private synchronized void missing(String what) {
+    private synchronized void startTimeout(String what) {
         long limit = host.settings().replaceNanos();
         LOG.info("group={} {} is being replaced", host.asked().name(), what);
-        limits.put(what, host.environment().after(limit, () -> tooLong(what, limit)));
+        limits.put(what, host.environment().after(limit, () -> timedOut(what, limit)));
     }
 
-    private synchronized void found(String what) {
+    private synchronized void cancelTimeout(String what) {
         Registration limit = limits.remove(what);
         if (limit != null) {
             limit.close();
         } else {
             // It was missing for too long, which was reported, and this member stayed since no other had the state. So
             // report the state again.
-            running.get().ifPresent(member -> member.context().execute(() -> tellAgain(member)));
+            running.get().ifPresent(member -> member.context().execute(() -> reportStatus(member)));
         }
     }
 
-    private static void tellAgain(Running member) {
+    private static void reportStatus(Running member) {
         if (member.context().phase() == Phase.MEMBER) {
             member.context().statusChanged();
         }
     }
 
-    private void tooLong(String what, long limit) {
+    private void timedOut(String what, long limit) {
         synchronized (this) {
             if (limits.remove(what) == null) {
                 return;

@@ -41,7 +41,7 @@ public final class ModelBundleUpdates {
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** A model that is being updated, or is about to be. */
-    private final class Absence {
+    private final class Update {
         final ModelSlot slot;
         final CompletableFuture<Boolean> gone;
         final Spool state = new Spool(context.environment().dataDirectory().unrestricted());
@@ -59,7 +59,7 @@ public final class ModelBundleUpdates {
         @Nullable
         ModelStandIn standIn;
 
-        Absence(ModelSlot slot, CompletableFuture<Boolean> gone) {
+        Update(ModelSlot slot, CompletableFuture<Boolean> gone) {
             this.slot = slot;
             this.gone = gone;
         }
@@ -74,7 +74,7 @@ public final class ModelBundleUpdates {
     private final MemberModels models;
     private final SubmissionQueue submissions;
 
-    private final Map<Integer, Absence> absences = new LinkedHashMap<>();
+    private final Map<Integer, Update> updates = new LinkedHashMap<>();
 
     public ModelBundleUpdates(
             MemberContext context, GroupState state, MemberModels models, SubmissionQueue submissions) {
@@ -95,116 +95,116 @@ public final class ModelBundleUpdates {
      *
      * @param gone completes with true when nothing here uses it any more; with false if it can't be removed while this member runs
      */
-    void goes(ModelSlot slot, CompletableFuture<Boolean> gone) {
-        Absence absence = new Absence(slot, gone);
-        absences.put(slot.number(), absence);
+    void removing(ModelSlot slot, CompletableFuture<Boolean> gone) {
+        Update update = new Update(slot, gone);
+        updates.put(slot.number(), update);
         state.updatingModel(slot.name(), true);
         if (context.phase() != Phase.MEMBER) {
             context.finish(End.RENEWED, state.missingModel().orElseThrow());
             return;
         }
-        context(absence).refuse(Optional.of(absence.refusal()));
-        settle(absence);
-        context.environment().after(DRAIN_NANOS, () -> context.execute(() -> hurry(absence)));
+        context(update).refuse(Optional.of(update.refusal()));
+        drain(update);
+        context.environment().after(DRAIN_NANOS, () -> context.execute(() -> drainTimedOut(update)));
     }
 
-    private void settle(Absence absence) {
-        if (context(absence).isEntered()) {
-            context.environment().after(LOOK_NANOS, () -> context.execute(() -> settle(absence)));
+    private void drain(Update update) {
+        if (context(update).isEntered()) {
+            context.environment().after(LOOK_NANOS, () -> context.execute(() -> drain(update)));
             return;
         }
         var unused = submissions
                 .settled(Delivery.ATOMIC)
                 .thenRun(() -> context.execute(() -> {
-                    absence.settled = true;
-                    look(absence);
+                    update.settled = true;
+                    saveWhenIdle(update);
                 }));
     }
 
-    private void hurry(Absence absence) {
-        absence.hurried = true;
-        if (absence.settled) {
-            look(absence);
-        } else if (!absence.gone.isDone()) {
-            stay(absence);
+    private void drainTimedOut(Update update) {
+        update.hurried = true;
+        if (update.settled) {
+            saveWhenIdle(update);
+        } else if (!update.gone.isDone()) {
+            keepOldVersion(update);
         }
     }
 
     /** This member's submissions are not answered in time. The old machine stays, since only it could answer the submitters. */
-    private void stay(Absence absence) {
+    private void keepOldVersion(Update update) {
         LOG.warn(
                 "CONSORT-H602 group={} model={} can't be replaced in place now: the group does not order what this node submitted",
                 context.name(),
-                absence.slot.name());
-        context(absence).refuse(Optional.empty());
-        forget(absence);
-        absence.gone.complete(false);
+                update.slot.name());
+        context(update).refuse(Optional.empty());
+        forget(update);
+        update.gone.complete(false);
     }
 
-    private ModelContext context(Absence absence) {
-        return models.context(absence.slot.number());
+    private ModelContext context(Update update) {
+        return models.context(update.slot.number());
     }
 
-    private void look(Absence absence) {
-        if (absence.old != null || absence.gone.isDone() || absences.get(absence.slot.number()) != absence) {
+    private void saveWhenIdle(Update update) {
+        if (update.old != null || update.gone.isDone() || updates.get(update.slot.number()) != update) {
             return;
         }
-        StateMachine machine = machine(absence);
-        if (machine.isAwaited() && !absence.hurried) {
-            context.environment().after(LOOK_NANOS, () -> context.execute(() -> look(absence)));
+        StateMachine machine = machine(update);
+        if (machine.isAwaited() && !update.hurried) {
+            context.environment().after(LOOK_NANOS, () -> context.execute(() -> saveWhenIdle(update)));
         } else {
-            save(absence, machine);
+            save(update, machine);
         }
     }
 
-    private StateMachine machine(Absence absence) {
-        return state.machines().number(absence.slot.number()).machine();
+    private StateMachine machine(Update update) {
+        return state.machines().number(update.slot.number()).machine();
     }
 
-    private void save(Absence absence, StateMachine machine) {
+    private void save(Update update, StateMachine machine) {
         Snapshot snapshot = machine.snapshot();
         ModelStandIn standIn =
-                new ModelStandIn(() -> context.execute(() -> eject(absence, "too much came for it meanwhile")));
-        absence.old = machine;
-        absence.view = state.view();
-        absence.index = state.lastIndex();
-        absence.standIn = standIn;
-        state.machines().replace(absence.slot.number(), standIn);
-        models.timers().clear(absence.slot.number());
+                new ModelStandIn(() -> context.execute(() -> eject(update, "too much came for it meanwhile")));
+        update.old = machine;
+        update.view = state.view();
+        update.index = state.lastIndex();
+        update.standIn = standIn;
+        state.machines().replace(update.slot.number(), standIn);
+        models.timers().clear(update.slot.number());
         context.executors().transfer().execute(() -> {
-            Optional<String> failure = write(snapshot, absence);
-            context.execute(() -> saved(absence, failure));
+            Optional<String> failure = write(snapshot, update);
+            context.execute(() -> saved(update, failure));
         });
     }
 
-    private static Optional<String> write(Snapshot snapshot, Absence absence) {
+    private static Optional<String> write(Snapshot snapshot, Update update) {
         try (snapshot) {
-            snapshot.writeTo(absence.state);
+            snapshot.writeTo(update.state);
             return Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("CONSORT-H603 model={} its state can't be saved", absence.slot.name(), e);
+            LOG.error("CONSORT-H603 model={} its state can't be saved", update.slot.name(), e);
             return Optional.of("its state can't be saved: " + e);
         }
     }
 
-    private void saved(Absence absence, Optional<String> failure) {
-        stop(absence);
-        context(absence).close();
-        absence.slot.leave(absence.refusal());
+    private void saved(Update update, Optional<String> failure) {
+        stop(update);
+        context(update).close();
+        update.slot.leave(update.refusal());
         LOG.info(
                 "group={} model={} index={} bytes={} saved, its bundle may go",
                 context.name(),
-                absence.slot.name(),
-                absence.index,
-                absence.state.length());
-        absence.gone.complete(true);
-        failure.ifPresent(why -> eject(absence, why));
+                update.slot.name(),
+                update.index,
+                update.state.length());
+        update.gone.complete(true);
+        failure.ifPresent(why -> eject(update, why));
     }
 
-    private void stop(Absence absence) {
-        StateMachine old = absence.old;
+    private void stop(Update update) {
+        StateMachine old = update.old;
         if (old != null) {
-            absence.old = null;
+            update.old = null;
             old.stop();
         }
     }
@@ -214,89 +214,89 @@ public final class ModelBundleUpdates {
      *
      * @param back completes with true when it serves, with false if it can't
      */
-    void comes(ModelSlot slot, CompletableFuture<Boolean> back) {
-        Absence absence = absences.get(slot.number());
-        if (absence == null || absence.standIn == null) {
+    void added(ModelSlot slot, CompletableFuture<Boolean> back) {
+        Update update = updates.get(slot.number());
+        if (update == null || update.standIn == null) {
             back.complete(true);
             return;
         }
-        absence.back = Optional.of(back);
+        update.back = Optional.of(back);
         ModelContext next = models.newContext(slot.number(), slot.target());
-        next.refuse(Optional.of(absence.refusal()));
+        next.refuse(Optional.of(update.refusal()));
         StateMachine machine = slot.model().orElseThrow().machine(next);
         context.executors().transfer().execute(() -> {
-            Optional<String> failure = restore(machine, absence);
+            Optional<String> failure = restore(machine, update);
             context.execute(() -> {
                 if (failure.isPresent()) {
-                    eject(absence, failure.get());
+                    eject(update, failure.get());
                 } else {
-                    resume(absence, machine);
+                    resume(update, machine);
                 }
             });
         });
     }
 
-    private static Optional<String> restore(StateMachine machine, Absence absence) {
-        try (InputStream in = new BufferedInputStream(absence.state.open(), BUFFER_BYTES)) {
+    private static Optional<String> restore(StateMachine machine, Update update) {
+        try (InputStream in = new BufferedInputStream(update.state.open(), BUFFER_BYTES)) {
             machine.restore(in);
             return Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
             LOG.error(
                     "CONSORT-H603 model={} its new version can't restore what the old one saved",
-                    absence.slot.name(),
+                    update.slot.name(),
                     e);
             return Optional.of("its new version can't restore what the old one saved: " + e);
         }
     }
 
-    private void resume(Absence absence, StateMachine machine) {
-        ModelStandIn standIn = Objects.requireNonNull(absence.standIn);
+    private void resume(Update update, StateMachine machine) {
+        ModelStandIn standIn = Objects.requireNonNull(update.standIn);
         if (standIn.isFull()) {
             return;
         }
-        context(absence).refuse(Optional.empty());
-        machine.viewChanged(Objects.requireNonNull(absence.view));
+        context(update).refuse(Optional.empty());
+        machine.viewChanged(Objects.requireNonNull(update.view));
         standIn.replay(machine);
-        state.machines().replace(absence.slot.number(), machine);
-        forget(absence);
-        absence.slot.serve();
+        state.machines().replace(update.slot.number(), machine);
+        forget(update);
+        update.slot.serve();
         LOG.info(
                 "group={} model={} index={} replaced, its state is of index {}",
                 context.name(),
-                absence.slot.name(),
+                update.slot.name(),
                 state.lastIndex(),
-                absence.index);
-        absence.back.ifPresent(back -> back.complete(true));
+                update.index);
+        update.back.ifPresent(back -> back.complete(true));
     }
 
-    private void eject(Absence absence, String why) {
-        context.eject(context.self(), "model '" + absence.slot.name() + "' was being replaced, and " + why);
+    private void eject(Update update, String why) {
+        context.eject(context.self(), "model '" + update.slot.name() + "' was being replaced, and " + why);
     }
 
-    private void forget(Absence absence) {
-        absences.remove(absence.slot.number());
-        state.updatingModel(absence.slot.name(), false);
-        Spool saved = absence.state;
+    private void forget(Update update) {
+        updates.remove(update.slot.number());
+        state.updatingModel(update.slot.name(), false);
+        Spool saved = update.state;
         context.executors().transfer().execute(() -> {
             try {
                 saved.close();
             } catch (IOException e) {
-                LOG.warn("CONSORT-H503 model={} a temporary file stays behind", absence.slot.name(), e);
+                LOG.warn("CONSORT-H503 model={} a temporary file stays behind", update.slot.name(), e);
             }
         });
     }
 
     /** The member has ended, and its machines have stopped: nothing here uses any version of a model. */
     public void close() {
-        for (Absence absence : List.copyOf(absences.values())) {
-            stop(absence);
-            if (!absence.gone.isDone()) {
-                absence.slot.leave(absence.refusal());
+        for (Update update : List.copyOf(updates.values())) {
+            stop(update);
+            if (!update.gone.isDone()) {
+                update.slot.leave(update.refusal());
             }
-            forget(absence);
-            absence.gone.complete(true);
-            absence.slot.serve();
-            absence.back.ifPresent(back -> back.complete(true));
+            forget(update);
+            update.gone.complete(true);
+            update.slot.serve();
+            update.back.ifPresent(back -> back.complete(true));
         }
     }
 }

@@ -37,7 +37,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     private final Epochs epochs;
     private final StackChange stackChange;
     private final TransportBundleUpdate transportUpdate;
-    private final Map<ProtocolFactory, CompletableFuture<Boolean>> going = new LinkedHashMap<>();
+    private final Map<ProtocolFactory, CompletableFuture<Boolean>> removals = new LinkedHashMap<>();
     private boolean asking;
     private long askAgainNanos;
 
@@ -61,12 +61,12 @@ public final class ProtocolBundleUpdate implements MembershipListener {
      *
      * @param gone completes with true when no machine of it is left; with false if that is impossible
      */
-    void goes(ProtocolFactory factory, CompletableFuture<Boolean> gone) {
+    void removing(ProtocolFactory factory, CompletableFuture<Boolean> gone) {
         if (context.phase() != Phase.MEMBER) {
             context.finish(End.RENEWED, "protocol '" + factory.type() + "' is being replaced here");
             return;
         }
-        going.put(factory, gone);
+        removals.put(factory, gone);
         if (!epochs.isRunning(factory) && epochs.uses(factory)) {
             // It was prepared for the next epoch, and is created again later.
             epochs.dropPrepared();
@@ -81,24 +81,24 @@ public final class ProtocolBundleUpdate implements MembershipListener {
 
     /** Called at every tick, and when something may have changed. */
     public void tick(long nowNanos) {
-        if (going.isEmpty() || context.phase() != Phase.MEMBER) {
+        if (removals.isEmpty() || context.phase() != Phase.MEMBER) {
             return;
         }
-        going.entrySet().removeIf(each -> {
+        removals.entrySet().removeIf(each -> {
             boolean unused = !epochs.uses(each.getKey());
             if (unused) {
                 each.getValue().complete(true);
             }
             return unused;
         });
-        boolean runs = going.keySet().stream().anyMatch(epochs::isRunning);
+        boolean runs = removals.keySet().stream().anyMatch(epochs::isRunning);
         if (runs && !asking && !epochs.isEnding() && nowNanos >= askAgainNanos) {
-            ask();
+            proposeEpoch();
         }
     }
 
     /** Proposes that the group continues in another epoch with the same stack. */
-    private void ask() {
+    private void proposeEpoch() {
         asking = true;
         CompletableFuture<Outcome<StackChangeResult>> outcome = new CompletableFuture<>();
         stackChange.restart(outcome);
@@ -112,7 +112,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     }
 
     private void giveUp(ProtocolFactory factory) {
-        CompletableFuture<Boolean> gone = going.remove(factory);
+        CompletableFuture<Boolean> gone = removals.remove(factory);
         if (gone != null) {
             LOG.warn(
                     "CONSORT-H604 group={} protocol={} can't be replaced in place: the group orders no other epoch, or a member does not end this one",
@@ -125,18 +125,18 @@ public final class ProtocolBundleUpdate implements MembershipListener {
 
     @Override
     public void joined(View view, Arrival how) {
-        began();
+        reportStandIn();
     }
 
     @Override
     public void epochBegan(View view, Cause cause) {
-        began();
+        reportStandIn();
     }
 
     /** Called when an epoch has begun. If a stand-in has begun it in place of the protocol, reports that. */
-    private void began() {
+    private void reportStandIn() {
         absent().ifPresent(type -> {
-            state.replaces(type);
+            state.stallForUpdate(type);
             if (context.modules().isGivenUp(type)) {
                 context.execute(() ->
                         membership.endUnlessAlone("protocol '" + type + "' was removed here after the vote for it"));
@@ -158,7 +158,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
      *
      * @param back completes with true when it works, or is not needed
      */
-    void comes(ProtocolFactory factory, CompletableFuture<Boolean> back) {
+    void added(ProtocolFactory factory, CompletableFuture<Boolean> back) {
         epochs.dropStandIn();
         if (context.phase() == Phase.OVER
                 || absent().filter(factory.type()::equals).isEmpty()) {
@@ -166,7 +166,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
             return;
         }
         Optional<String> clash = new ModuleVersion(factory.type(), factory.wire())
-                .clash("protocol", state.stack().factory().wire());
+                .mismatch("protocol", state.stack().factory().wire());
         if (clash.isPresent()) {
             LOG.error("CONSORT-H605 group={} {}", context.name(), clash.get());
             back.complete(true);
@@ -186,7 +186,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
 
     /** The member has ended, and with it all machines. */
     public void close() {
-        going.values().forEach(gone -> gone.complete(true));
-        going.clear();
+        removals.values().forEach(gone -> gone.complete(true));
+        removals.clear();
     }
 }

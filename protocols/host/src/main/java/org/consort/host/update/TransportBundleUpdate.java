@@ -38,8 +38,8 @@ public final class TransportBundleUpdate {
     private final Peers peers;
     private final FrameSender sender;
     private final Suspicions suspicions;
-    private final Set<MemberId> heard = new HashSet<>();
-    private Optional<CompletableFuture<Boolean>> going = Optional.empty();
+    private final Set<MemberId> acknowledgedBy = new HashSet<>();
+    private Optional<CompletableFuture<Boolean>> removal = Optional.empty();
     private List<ReplaceableChannel> channels = List.of();
     private boolean wasAway;
     private long token;
@@ -65,14 +65,14 @@ public final class TransportBundleUpdate {
      * @param over the channels that the group runs on, or this member runs on
      * @param gone completes with true when nothing of this member uses it any more
      */
-    void goes(List<ReplaceableChannel> over, CompletableFuture<Boolean> gone) {
+    void removing(List<ReplaceableChannel> over, CompletableFuture<Boolean> gone) {
         if (context.phase() != Phase.MEMBER) {
             context.finish(End.RENEWED, "its transport is being replaced");
             return;
         }
-        going = Optional.of(gone);
+        removal = Optional.of(gone);
         channels = over;
-        heard.clear();
+        acknowledgedBy.clear();
         token++;
         long timeout = Math.min(TIMEOUT_NANOS, context.settings().replaceNanos() / 2);
         long its = token;
@@ -85,16 +85,16 @@ public final class TransportBundleUpdate {
      * missing, since some of them may have died.
      */
     public void tick() {
-        if (going.isPresent()) {
-            tell(context.now());
+        if (removal.isPresent()) {
+            announce(context.now());
             // Not from within a duty cycle, which would continue with parts that are paused then.
-            context.execute(this::look);
+            context.execute(this::freezeIfAcknowledged);
         }
     }
 
-    private void tell(long now) {
+    private void announce(long now) {
         for (Peer peer : peers.all()) {
-            if (concerns(peer) && peer.outUp) {
+            if (mustAcknowledge(peer) && peer.outUp) {
                 ByteWriter body = new ByteWriter()
                         .putLong(token)
                         .putLong(context.settings().replaceNanos());
@@ -105,9 +105,9 @@ public final class TransportBundleUpdate {
 
     /** A node no longer takes a closed port here for a crash, until it is told that this member is back. */
     public void acknowledged(MemberId by, long its) {
-        if (going.isPresent() && its == token) {
-            heard.add(by);
-            look();
+        if (removal.isPresent() && its == token) {
+            acknowledgedBy.add(by);
+            freezeIfAcknowledged();
         }
     }
 
@@ -115,20 +115,20 @@ public final class TransportBundleUpdate {
      * Whether a node knows this member, may be alive, and has not acknowledged yet. It is in the view, was in an earlier one, or is linked
      * for another reason.
      */
-    private boolean concerns(Peer peer) {
+    private boolean mustAcknowledge(Peer peer) {
         boolean linked = peer.outUp || peer.inUp;
-        return !peer.isGone() && !heard.contains(peer.id) && (peer.member || peer.departed || linked);
+        return !peer.isGone() && !acknowledgedBy.contains(peer.id) && (peer.member || peer.departed || linked);
     }
 
-    private void look() {
+    private void freezeIfAcknowledged() {
         boolean alone = state.view().size() == 1;
-        if (going.isPresent() && (alone || peers.all().stream().noneMatch(this::concerns))) {
-            freeze(going.get());
+        if (removal.isPresent() && (alone || peers.all().stream().noneMatch(this::mustAcknowledge))) {
+            freeze(removal.get());
         }
     }
 
     private void freeze(CompletableFuture<Boolean> gone) {
-        going = Optional.empty();
+        removal = Optional.empty();
         wasAway = true;
         LOG.info("group={} member={} is paused while its transport is replaced", context.name(), context.self());
         context.status().state(Group.State.BLOCKED, "the transport is being replaced at this node");
@@ -143,9 +143,9 @@ public final class TransportBundleUpdate {
 
     /** The timeout of one update has passed. The current update may be a later one. */
     private void giveUp(long its) {
-        if (going.isPresent() && its == token) {
+        if (removal.isPresent() && its == token) {
             String silent = peers.all().stream()
-                    .filter(this::concerns)
+                    .filter(this::mustAcknowledge)
                     .map(peer -> peer.id.toString())
                     .toList()
                     .toString();
@@ -157,7 +157,7 @@ public final class TransportBundleUpdate {
     /** Announces to the members that this one will be silent on purpose, for at most {@code mostNanos}. */
     public void announcePause(long mostNanos) {
         // During an update of the transport, the others already expect this member to be away for longer.
-        if (going.isEmpty()) {
+        if (removal.isEmpty()) {
             sender.toMembers(FrameKind.PAUSE, new ByteWriter().putLong(mostNanos), context.now());
         }
     }
@@ -173,20 +173,20 @@ public final class TransportBundleUpdate {
     }
 
     /** The next transport is available, and the group's thread runs again. */
-    void back() {
+    void resumed() {
         context.statusChanged();
     }
 
     /** A link is up. A node that was told that this member is away is told that it is back. */
     public void linked(MemberId peer) {
-        if (wasAway && going.isEmpty()) {
+        if (wasAway && removal.isEmpty()) {
             sender.send(peer, FrameKind.AWAY, new ByteWriter().putLong(token).putLong(0), context.now());
         }
     }
 
     /** The member has ended. */
     public void close() {
-        going.ifPresent(gone -> gone.complete(true));
-        going = Optional.empty();
+        removal.ifPresent(gone -> gone.complete(true));
+        removal = Optional.empty();
     }
 }

@@ -33,7 +33,7 @@ public record ModuleVersion(String name, WireVersion wire) {
     }
 
     /** Why this module can't work with others that have this wire version; empty if it can. */
-    public Optional<String> clash(String what, WireVersion others) {
+    public Optional<String> mismatch(String what, WireVersion others) {
         return wire.understands(others)
                 ? Optional.empty()
                 : Optional.of(what + " '" + name + "' speaks wire version " + wire + ", the group " + others

@@ -69,7 +69,7 @@ class SeedsTest {
             seeds.newRound();
             Seeds.Seed b = seeds.at("b:7800").orElseThrow();
             b.id = Optional.of(new MemberId("b", 1));
-            b.stands(Seeds.Status.NOT_IN, "b is not in the group either");
+            b.update(Seeds.Status.NOT_IN, "b is not in the group either");
             b.retained = retained[1];
 
             assertEquals(retained[2] == 1, seeds.mayFound(Found.AUTO, Set.of("b"), retained[0]));
@@ -106,7 +106,7 @@ class SeedsTest {
         seeds.refused("b:7800", Refusal.SILENT, "no route");
         assertTrue(seeds.explain(Found.AUTO).contains("found=always"));
 
-        seeds.at("c:7800").orElseThrow().stands(Seeds.Status.NOT_IN, "c is not in the group either");
+        seeds.at("c:7800").orElseThrow().update(Seeds.Status.NOT_IN, "c is not in the group either");
 
         assertEquals(false, seeds.explain(Found.AUTO).contains("found=always"));
     }

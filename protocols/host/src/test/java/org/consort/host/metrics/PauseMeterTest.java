@@ -41,7 +41,7 @@ class PauseMeterTest {
     @Test
     void a_proposal_that_falls_leaves_no_pause() {
         meter.proposed(0);
-        meter.fell();
+        meter.abandoned();
         assertFalse(meter.isWatching());
         assertEquals(List.of(), pauses);
     }
@@ -50,7 +50,7 @@ class PauseMeterTest {
     void a_proposal_that_falls_between_the_epochs_does_not_end_the_watch() {
         meter.proposed(0);
         meter.changed(CHANGE);
-        meter.fell();
+        meter.abandoned();
         meter.delivered(2_000_000);
         assertEquals(List.of(2_000_000L), pauses);
     }

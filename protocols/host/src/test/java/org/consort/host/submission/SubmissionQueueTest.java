@@ -63,7 +63,7 @@ class SubmissionQueueTest {
         assertEquals(Optional.empty(), submissions.take(Delivery.ATOMIC, 0));
         assertTrue(wakes.get() <= before + 1, "woken for nothing " + (wakes.get() - before) + " times");
 
-        submissions.letGo();
+        submissions.release();
         Block rest = submissions.take(Delivery.ATOMIC, 0).orElseThrow();
         assertEquals(3, rest.entries());
         assertEquals(3, Entries.seq(rest.slab().bytes(), rest.offset()));
