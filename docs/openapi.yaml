@@ -189,13 +189,13 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [name, index, sizeBytes, takenBytes]
+                      required: [name, index, sizeBytes, allocatedBytes]
                       additionalProperties: false
                       properties:
                         name: { type: string }
                         index: { type: integer }
                         sizeBytes: { type: integer }
-                        takenBytes: { type: integer }
+                        allocatedBytes: { type: integer }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/memory/{region}:
     parameters:
@@ -641,7 +641,7 @@ paths:
                 members: { type: array, items: { type: string }, description: "The members that execute the change. Defaults to all members, unless `where` is set" }
                 where: { type: string, description: "Selects members by their properties, for example role=worker and not zone=eu" }
                 rule: { type: string, description: "all, majority, any, a number, or the name of a registered rule" }
-                limitMillis: { type: integer, minimum: 1 }
+                timeoutMillis: { type: integer, minimum: 1 }
                 ejectOnMismatch: { type: boolean }
       responses:
         "200":
@@ -1091,7 +1091,7 @@ components:
           additionalProperties: { type: integer }
     Agreement:
       type: object
-      required: [name, kind, epsilon, settled, trouble]
+      required: [name, kind, epsilon, settled, detail]
       additionalProperties: false
       properties:
         name: { type: string }
@@ -1112,7 +1112,7 @@ components:
           properties:
             value: { $ref: "#/components/schemas/AgreementValue" }
             receipt: { $ref: "#/components/schemas/Receipt" }
-        trouble: { type: string, description: "Why this node can't make progress, for people; empty if it can" }
+        detail: { type: string, description: "Why this node can't make progress, for people; empty if it can" }
     Job:
       type: object
       required: [id, state, why, command, place, submitted]

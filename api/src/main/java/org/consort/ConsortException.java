@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request has no result. The subclass says what happened to it:
+ * Reports that a request failed. The subclass says whether it was executed:
  *
  * <ul>
  *   <li>{@link NotExecutedException}: it was certainly not executed.
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link OutcomeUnknownException}: it may have been executed.
  * </ul>
  *
- * <p>Futures complete exceptionally with it, so it is the cause of what {@link CompletableFuture#join} and {@link CompletableFuture#get} throw.
- * Methods that return no future throw it directly. {@link Outcome#of} turns it into a value.
+ * <p>Futures complete exceptionally with it, so it is the cause of what {@link CompletableFuture#join} and {@link CompletableFuture#get}
+ * throw. Methods that return no future throw it directly. {@link Outcome#of} turns it into a value.
  */
 public abstract sealed class ConsortException extends RuntimeException
         permits NotExecutedException, OutcomeUnknownException, RejectedException {

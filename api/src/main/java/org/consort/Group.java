@@ -5,12 +5,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A named set of members that share one log. Every member delivers the same entries in the same order, and views are entries of that order, too.
+ * A named set of members that share one log. Every member delivers the same entries in the same order, and views are entries of that order,
+ * too.
  *
- * <p>All methods may be called from any thread, and none blocks unless it says so. Futures of a group and of its models complete on the group's
- * callback thread, which also calls the listeners; a future that fails may be complete when the call returns. Never wait for such a future in a
- * callback, or in a function that is chained to another such future: it would complete on the very thread that waits. {@code join} and {@code get}
- * throw {@link IllegalStateException} there. Chain on the future instead, or wait on a thread of your own.
+ * <p>All methods may be called from any thread, and none blocks unless it says so. Futures of a group and of its models complete on the
+ * group's callback thread, which also calls the listeners; a future that fails may be complete when the call returns. Never wait for such a
+ * future in a callback, or in a function that is chained to another such future: the future would have to complete on the thread that is
+ * waiting. {@code join} and {@code get} throw {@link IllegalStateException} there. Chain on the future instead, or wait on another thread.
  *
  * <p>A future completes with the result, or exceptionally with a {@link ConsortException} that says whether the request was executed.
  * {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with {@link Outcome.Reason#NOT_A_MEMBER}: wait for
@@ -25,11 +26,11 @@ public interface Group {
         /** In the view; submissions are ordered. */
         ACTIVE,
         /**
-         * In the view, but too few members can be reached to order anything, or a part of the stack is being replaced. When too many submissions
-         * wait, more fail with BUSY.
+         * In the view, but too few members can be reached to order anything, or a part of the stack is being replaced. Submissions are
+         * queued, and fail with {@code BUSY} when the queue is full.
          */
         BLOCKED,
-        /** Out of the group, because it left or because of an error; {@link Group#stateDetail()} says which. Final. */
+        /** Out of the group, because it left or because of an error; {@link Group#stateDetail()} says which. This state is final. */
         LEFT
     }
 
@@ -55,7 +56,7 @@ public interface Group {
     /** The epoch that this node is in. */
     long epoch();
 
-    /** Completes when this node is in the group's view for the first time, or with {@link NotExecutedException} if it leaves before. */
+    /** Completes when this node is in the group's view for the first time, or with {@link NotExecutedException} if it leaves first. */
     CompletableFuture<View> joined();
 
     /**
@@ -75,12 +76,13 @@ public interface Group {
     }
 
     /**
-     * Submits a message at level {@link Delivery#ATOMIC} with an id for deduplication. Messages with the same id are delivered once, however often
-     * and at whichever members they are submitted: the first one in the log is delivered, and all others are acknowledged with its receipt. So it is
-     * safe to submit a message again after {@link OutcomeUnknownException}, even at another member. The group remembers at least the last 131,072 ids.
+     * Submits a message at level {@link Delivery#ATOMIC} with an id for deduplication. Messages with the same id are delivered once, no
+     * matter how often or where they are submitted. The first one in the log is delivered, and all others are acknowledged with its
+     * receipt. It is therefore safe to submit a message again after {@link OutcomeUnknownException}, even at another member. The group
+     * remembers at least the last 131,072 ids.
      *
-     * @param payload copied before the call returns; its position and limit are not changed. It is not compared: messages with the same id count as
-     *     the same message
+     * @param payload copied before the call returns; its position and limit are not changed. It is not compared: messages with the same id
+     *     count as the same message
      * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}
      * @return see {@link #submit(ByteBuffer, Delivery)}
      * @throws IllegalArgumentException if the id is invalid
@@ -88,29 +90,30 @@ public interface Group {
     CompletableFuture<Receipt> submit(ByteBuffer payload, String id);
 
     /**
-     * Waits until reads of this member's state are linearizable. Completes when this member has delivered everything that the group had acknowledged
-     * at any member before this call. This adds no entry to the log if the protocol supports it. Concurrent reads share the cost of one.
+     * Waits until reads of this member's state are linearizable. Completes when this member has delivered everything that the group had
+     * acknowledged at any member before this call. This adds no entry to the log if the protocol supports it. Concurrent reads share the
+     * cost of one.
      *
      * @return the receipt of the last entry delivered here, after the messages up to that point. Fails with a {@link NotExecutedException}:
-     *     {@link Outcome.Reason#BUSY} if too many reads wait, {@link Outcome.Reason#BLOCKED} if the group
-     *     did not answer within {@code read.timeout.ms}, or {@link Outcome.Reason#NOT_A_MEMBER} if this node is not in the group, or leaves it
-     *     before the answer. Never unknown: a read has no effect, so it is safe to try again
+     *     {@link Outcome.Reason#BUSY} if too many reads wait, {@link Outcome.Reason#BLOCKED} if the group did not answer within
+     *     {@code read.timeout.ms}, or {@link Outcome.Reason#NOT_A_MEMBER} if this node is not in the group, or leaves it before the answer.
+     *     A read has no effect, so it is always safe to try again
      */
     CompletableFuture<Receipt> readPoint();
 
     /**
-     * Calls the listener until the registration is closed. The first calls follow soon: they have the present view and the last state that was
-     * reported to other listeners, so the caller does not have to ask for them. After that the listener gets every event. It may get one view twice.
+     * Registers a listener until the registration is closed. The listener first receives the current view and the last reported state.
+     * After that the listener gets every event. It may get one view twice.
      */
     Registration listen(GroupListener listener);
 
     /**
-     * The abstraction model of this type that runs in this group, for example {@code org.consort.control.Control}. Returns the same object every
-     * time, from the moment that {@link Node#join} returns: it remains valid when this node is excluded and rejoins. Anything that is registered with
-     * it before this node is in the group takes effect from the first entry of the log. While this node is not in the group's view, requests
-     * fail with {@link Outcome.Reason#NOT_A_MEMBER}.
+     * Returns the API of the model of this type in this group, for example {@code org.consort.control.Control}. Returns the same object
+     * every time, starting when {@link Node#join} returns. It remains valid when this node is excluded and rejoins. Anything that is
+     * registered with it before this node is in the group takes effect from the first entry of the log. While this node is not in the
+     * group's view, requests fail with {@link Outcome.Reason#NOT_A_MEMBER}.
      *
-     * @throws IllegalArgumentException if the group does not have this model; names the models that it has
+     * @throws IllegalArgumentException if the group does not have this model; the message lists the models that it has
      */
     <T> T get(Class<T> type);
 
@@ -128,14 +131,14 @@ public interface Group {
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack);
 
     /**
-     * Forces the group to continue with a stack when its protocol can't order anything any more, because too many members have crashed or can't be
-     * reached. The reachable members report what they hold. The one that holds most ends the epoch with that, and continues in a new epoch and on a
-     * new line, which prevails over the old one wherever they meet. All other members write the entries that only they had to their divergence files
-     * and rejoin, even those that return later. An operator must decide this, and it is logged: entries that only unreachable members had may have
-     * been acknowledged, and are lost to the group.
+     * Forces the group to continue with a stack when its protocol can no longer order messages, because too many members have crashed or
+     * can't be reached. The reachable member with the most complete log ends the epoch, and continues in a new epoch on a new
+     * {@linkplain View#line line}. The new line wins if it ever meets the old one. All other members write the entries that only they had
+     * to their divergence files and rejoin, even those that return later. <b>Entries that only unreachable members had are lost, even if
+     * they were acknowledged.</b> An operator must therefore make this decision, and it is logged.
      *
-     * <p>The change is refused, and nothing changes, if the protocol still orders submissions at a reachable member, unless {@code force} allows
-     * that, or if a reachable member can't run the stack.
+     * <p>Nothing changes if a reachable member can't run the stack. The same applies if the protocol still orders submissions at a
+     * reachable member, unless {@code force} allows that.
      *
      * @return completes if the group continues; fails as {@link #changeStack(ProtocolStack)} does
      */
@@ -144,6 +147,6 @@ public interface Group {
     /** The group's counters, gauges and settings, sorted by name. */
     Map<String, String> statistics();
 
-    /** Leaves the group in good order: the members agree on a view without this node. Completes when the node is out. */
+    /** Leaves the group gracefully: the members agree on a view without this node. Completes when the node has left. */
     CompletableFuture<Void> leave();
 }

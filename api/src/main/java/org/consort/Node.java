@@ -33,7 +33,7 @@ public interface Node extends AutoCloseable {
      * @throws java.io.UncheckedIOException if the transport can't open its port
      * @throws IllegalStateException if the node has already joined a group of this name
      */
-    Group join(GroupSettings settings, ModelFactory... abstractions);
+    Group join(GroupSettings settings, ModelFactory... models);
 
     /** The groups that this node has joined. */
     Collection<Group> groups();

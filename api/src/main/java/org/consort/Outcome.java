@@ -62,7 +62,7 @@ public sealed interface Outcome<T> {
     /** The request was not executed, or may not have been. */
     sealed interface Failure<T> extends Outcome<T> {
 
-        /** What happened and what to do, as a message for people. */
+        /** What happened and what to do, as a human-readable message. */
         String detail();
 
         /** The exception that caused the failure, if there was one. */

@@ -13,17 +13,17 @@ import org.consort.spi.Utf8;
  * @param argument the input of the handlers, at most {@link #ARGUMENT_LIMIT} bytes
  * @param target the members that execute it; ignored for inline types, which every member executes
  * @param rule the condition under which it commits
- * @param limit the maximum time until the decision, from 1 ms to 24 h
+ * @param timeout the maximum time until the decision, from 1 ms to 24 h
  * @param ejectOnMismatch whether to eject members whose result differs from the majority's; applies only to deterministic types
  */
 public record Change(
-        String type, ByteBuffer argument, Target target, CommitRule rule, Duration limit, boolean ejectOnMismatch) {
+        String type, ByteBuffer argument, Target target, CommitRule rule, Duration timeout, boolean ejectOnMismatch) {
 
     /** The longest argument, in bytes. */
     public static final int ARGUMENT_LIMIT = 1 << 20;
 
     /** The maximum timeout. */
-    public static final Duration LONGEST = Duration.ofHours(24);
+    public static final Duration MAX_TIMEOUT = Duration.ofHours(24);
 
     /**
      * Checks the limits.
@@ -38,9 +38,9 @@ public record Change(
             throw new IllegalArgumentException("change of type '" + type + "': argument of " + argument.remaining()
                     + " bytes; the limit is " + ARGUMENT_LIMIT + ": refer to larger data by name");
         }
-        if (limit.toMillis() < 1 || limit.compareTo(LONGEST) > 0) {
+        if (timeout.toMillis() < 1 || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new IllegalArgumentException(
-                    "change of type '" + type + "': time limit " + limit + "; use 1 ms to " + LONGEST);
+                    "change of type '" + type + "': time limit " + timeout + "; use 1 ms to " + MAX_TIMEOUT);
         }
     }
 
@@ -56,12 +56,12 @@ public record Change(
 
     /** Returns a copy with another target. */
     public Change at(Target where) {
-        return new Change(type, argument, where, rule, limit, ejectOnMismatch);
+        return new Change(type, argument, where, rule, timeout, ejectOnMismatch);
     }
 
     /** Returns a copy with another rule. */
     public Change decidedBy(CommitRule by) {
-        return new Change(type, argument, target, by, limit, ejectOnMismatch);
+        return new Change(type, argument, target, by, timeout, ejectOnMismatch);
     }
 
     /** Returns a copy with another timeout. */
@@ -71,6 +71,6 @@ public record Change(
 
     /** Returns a copy that ejects members whose result differs from the majority's. */
     public Change ejectingOnMismatch() {
-        return new Change(type, argument, target, rule, limit, true);
+        return new Change(type, argument, target, rule, timeout, true);
     }
 }

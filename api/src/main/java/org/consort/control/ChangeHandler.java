@@ -28,7 +28,7 @@ public non-sealed interface ChangeHandler extends Handler {
     default void commit(ChangeExecution execution, Decision decision) {}
 
     /** Undoes what {@link #prepare} did. Called at every member that called {@code prepare}, even if that call failed. Must not fail. */
-    default void rollBack(ChangeExecution execution, Decision decision) {}
+    default void rollback(ChangeExecution execution, Decision decision) {}
 
     /**
      * Whether all targets must produce the same result. A result that differs from the majority's is reported as

@@ -27,7 +27,7 @@ public sealed interface Condition {
     /** The member has a property of this name. */
     record Has(String key) implements Condition {
         @Override
-        public boolean holds(Member member) {
+        public boolean matches(Member member) {
             return member.properties().containsKey(key) || key.equals("name");
         }
 
@@ -40,9 +40,9 @@ public sealed interface Condition {
     /** The member's property of this name has this value. */
     record Equal(String key, String value) implements Condition {
         @Override
-        public boolean holds(Member member) {
+        public boolean matches(Member member) {
             String byDefault = key.equals("name") ? member.name() : "";
-            return new Has(key).holds(member)
+            return new Has(key).matches(member)
                     && member.properties().getOrDefault(key, byDefault).equals(value);
         }
 
@@ -60,8 +60,8 @@ public sealed interface Condition {
         }
 
         @Override
-        public boolean holds(Member member) {
-            return parts.stream().allMatch(part -> part.holds(member));
+        public boolean matches(Member member) {
+            return parts.stream().allMatch(part -> part.matches(member));
         }
 
         @Override
@@ -78,8 +78,8 @@ public sealed interface Condition {
         }
 
         @Override
-        public boolean holds(Member member) {
-            return parts.stream().anyMatch(part -> part.holds(member));
+        public boolean matches(Member member) {
+            return parts.stream().anyMatch(part -> part.matches(member));
         }
 
         @Override
@@ -91,8 +91,8 @@ public sealed interface Condition {
     /** The part doesn't hold. */
     record Not(Condition part) implements Condition {
         @Override
-        public boolean holds(Member member) {
-            return !part.holds(member);
+        public boolean matches(Member member) {
+            return !part.matches(member);
         }
 
         @Override
@@ -102,7 +102,7 @@ public sealed interface Condition {
     }
 
     /** Returns whether a member satisfies this condition. */
-    boolean holds(Member member);
+    boolean matches(Member member);
 
     /**
      * Parses a condition.

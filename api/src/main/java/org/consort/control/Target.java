@@ -54,7 +54,7 @@ public sealed interface Target {
     record Where(Condition condition) implements Target {
         @Override
         public boolean selects(Member member) {
-            return condition.holds(member);
+            return condition.matches(member);
         }
     }
 

@@ -11,47 +11,45 @@ import org.consort.Registration;
 import org.consort.RejectedException;
 
 /**
- * Keeps tables of rows at every member, and changes them in the order of the group's log: strictly serializable, across all
+ * A key-value database that is replicated at every member. Writes are ordered by the group's log, and are strictly serializable across all
  * tables.
  *
- * <p>Get it by {@code group.abstraction(Database.class)}, or as an OSGi service with the property {@code consort.group}. It
- * stays the same for as long as the group is held. Every write has a <em>revision</em>: the index of its log entry. Reads
- * are either <em>local</em> ({@link #get}, {@link #snapshot}, {@link #snapshotAt}: they see a prefix of the log at this member, and its
- * revision) or <em>linearizable</em> ({@link #read}, {@link #linearizableSnapshot}: they see everything that was acknowledged anywhere
- * before the call).
+ * <p>Get it with {@code group.get(Database.class)}, or as an OSGi service with the property {@code consort.group}. The object remains valid
+ * until the node leaves the group. Every write has a <em>revision</em>: the index of its log entry. <em>Local</em> reads ({@link #get},
+ * {@link #snapshot}, {@link #snapshotAt}) see this member's replica, which may lag behind. <em>Linearizable</em> reads ({@link #read},
+ * {@link #linearizableSnapshot}) see everything that was acknowledged anywhere before the call.
  *
- * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on the
- * group's callback thread, with the result or exceptionally with a {@link ConsortException}. A {@code Long} result is the
- * revision of the request itself. A {@link RejectedException} has a {@link DatabaseError}. Before this node has joined, and
- * while it is not in the group's view, requests fail with
- * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is being updated, with
- * {@link org.consort.Outcome.Reason#BUSY}. Names of tables have 1 to 64 characters of {@code [A-Za-z0-9._-]}; everything
- * else throws {@link IllegalArgumentException}, and so do keys and values that are too large.
+ * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on the group's callback
+ * thread, with the result or exceptionally with a {@link ConsortException}. A {@code Long} result is the revision of the request itself. A
+ * {@link RejectedException} has a {@link DatabaseError}. Before this node has joined, and while it is not in the group's view, requests
+ * fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is being updated, with
+ * {@link org.consort.Outcome.Reason#BUSY}. Names of tables have 1 to 64 characters of {@code [A-Za-z0-9._-]}. Other names, and keys and
+ * values that are too large, cause an {@link IllegalArgumentException}.
  */
 public interface Database {
 
     // Tables
 
     /**
-     * Creates a table with a quota of {@link TableInfo#QUOTA_BYTES}. Returns its revision. If the table exists, it stays
+     * Creates a table with a quota of {@link TableInfo#DEFAULT_QUOTA_BYTES}. Returns its revision. If the table exists, it stays
      * as it is, and the request is rejected with {@link DatabaseError#TABLE_EXISTS}.
      */
     default CompletableFuture<Long> create(String table) {
-        return create(table, TableInfo.QUOTA_BYTES);
+        return create(table, TableInfo.DEFAULT_QUOTA_BYTES);
     }
 
     /**
-     * Creates a table. Returns its revision, or {@link DatabaseError#TABLE_EXISTS}.
+     * Creates a table. Returns its revision. Rejected with {@link DatabaseError#TABLE_EXISTS} if the table exists.
      *
      * @param quotaBytes see {@link TableInfo#bytes}
-     * @throws IllegalArgumentException if the name is invalid, or the quota is not from 1 to {@link TableInfo#QUOTA_LIMIT}
+     * @throws IllegalArgumentException if the name is invalid, or the quota is not from 1 to {@link TableInfo#MAX_QUOTA_BYTES}
      */
     CompletableFuture<Long> create(String table, long quotaBytes);
 
     /** Changes the quota of a table. If the table is already larger, it accepts no more data until it is smaller. */
-    CompletableFuture<Long> quota(String table, long quotaBytes);
+    CompletableFuture<Long> setQuota(String table, long quotaBytes);
 
-    /** Drops a table that nobody has locked, with all its rows. Afterwards no earlier revision of any table can be read. */
+    /** Drops a table with all its rows. The table must not be locked. Afterwards no earlier revision of any table can be read. */
     CompletableFuture<Long> drop(String table);
 
     /** The tables at this member, by name. Empty before the node has joined. */
@@ -60,9 +58,9 @@ public interface Database {
     // Writes
 
     /**
-     * Writes a row that nobody has locked. Returns the revision.
+     * Writes a row, and returns the revision. Rejected with {@link DatabaseError#LOCKED} if the key is locked.
      *
-     * @throws IllegalArgumentException if the key is empty, or the value larger than {@link Transaction#VALUE_BYTES}
+     * @throws IllegalArgumentException if the key is empty, or the value larger than {@link Transaction#MAX_VALUE_BYTES}
      */
     CompletableFuture<Long> put(String table, Key key, byte[] value);
 
@@ -81,44 +79,43 @@ public interface Database {
     CompletableFuture<CommitResult> submit(Transaction transaction);
 
     /**
-     * Runs an interactive transaction: its body reads before it decides what to write. The body reads one revision, which
-     * contains everything that was acknowledged anywhere before the call. The commit checks that what the body has read has
-     * not changed. If somebody else has written it in the meantime, the transaction waits until the others that
-     * touch the same rows are done, for about a minute at most, and the body runs again, as often as {@code database.transact.attempts}
-     * allows; then the transaction is rejected with {@link DatabaseError#CONFLICT}. If the body throws, the transaction is rejected with
-     * {@link DatabaseError#BODY_FAILED}, and the cause is what the body threw. A transaction that writes nothing needs no
+     * Runs an optimistic transaction, whose body can read before it decides what to write. The body reads one revision, which contains
+     * everything that was acknowledged anywhere before the call. The commit checks that what the body has read has not changed. After a
+     * conflict, the transaction waits up to about a minute for other transactions on the same rows, and then runs the body again. After
+     * {@code database.transact.attempts} attempts, it is rejected with {@link DatabaseError#CONFLICT}. If the body throws, the transaction
+     * is rejected with {@link DatabaseError#BODY_FAILED}, and the cause is what the body threw. A transaction that writes nothing needs no
      * log entry.
      *
-     * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running body's writes are discarded. A commit
-     * that was already submitted may still succeed.
+     * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running body's writes are
+     * discarded. A commit that was already submitted may still succeed.
      */
     <T> CompletableFuture<T> transact(TransactionContext.Body<T> body);
 
     /**
-     * Takes the locks, runs the body once, then writes and unlocks in one log entry: all or nothing, even if this member
-     * dies in the meantime. The body may read everything that the locks cover, and write what they cover exclusively;
-     * everything else throws {@link IllegalArgumentException}. Cancelling works as with {@link #transact(Session.Body)}, and also withdraws the
-     * request for the locks. A running body keeps them until it returns.
+     * Runs a pessimistic transaction. It takes the locks, runs the body once, and then writes and unlocks in one log entry. This is atomic,
+     * even if this member dies in the meantime. The body may read everything that the locks cover, and write what they cover exclusively;
+     * everything else throws {@link IllegalArgumentException}. Cancelling works as with {@link #transact(TransactionContext.Body)}, and
+     * also withdraws the request for the locks. A running body keeps the locks until it returns.
      */
     <T> CompletableFuture<T> transact(LockRequest locks, TransactionContext.Body<T> body);
 
     // Locks
 
     /**
-     * Requests locks. Completes when all of them are granted, or the request is rejected: with {@link DatabaseError#DEADLOCK},
-     * {@link DatabaseError#TIMED_OUT}, or {@link DatabaseError#LOCKED} if it should not wait. The locks are held until they are
+     * Requests locks. Completes when all of them are granted. Rejected with {@link DatabaseError#DEADLOCK}, with
+     * {@link DatabaseError#TIMED_OUT} or, if the timeout is zero, with {@link DatabaseError#LOCKED}. The locks are held until they are
      * released, the lease expires, or this member leaves the view or rejoins. If the outcome is unknown, they may be held.
      *
-     * <p>To give up, cancel the future itself, not one that depends on it. The request is then withdrawn, also if the locks have just been granted.
-     * {@code orTimeout} has the same effect.
+     * <p>To give up, cancel the future itself, not one that depends on it. The request is then withdrawn, even if the locks have just been
+     * granted. {@code orTimeout} has the same effect.
      */
     CompletableFuture<LockHandle> lock(LockRequest request);
 
     /** Releases the locks of one request. Rejected with {@link DatabaseError#STALE_TOKEN} if they are no longer held. */
-    CompletableFuture<Long> unlock(LockHandle grant);
+    CompletableFuture<Long> unlock(LockHandle handle);
 
-    /** Renews the lease of a lock that is still held: it lasts for this time from now. */
-    CompletableFuture<Long> renew(LockHandle grant, Duration lease);
+    /** Renews the lease of a lock that is still held. The new lease starts now. */
+    CompletableFuture<Long> renew(LockHandle handle, Duration lease);
 
     /** The locks that are held or waited for, as this member knows them, the oldest request first. */
     CompletableFuture<List<LockInfo>> locks();
@@ -126,56 +123,59 @@ public interface Database {
     // Reads
 
     /**
-     * The current row at this member; also empty if this member has no such table. Needs neither a message nor a lock.
+     * Reads a row from this member's replica, without a message or a lock. Returns empty if the row or the table does not exist here.
      *
      * @throws NotExecutedException before this node has joined, while the model's bundle is being updated, or while this node receives the
-     *     group's state and has no memory for both that and its own
+     *     group's state and has freed its old state to make room
      */
     Optional<Row> get(String table, Key key);
 
-    /** A row, linearizable. Rejected with {@link DatabaseError#NO_SUCH_TABLE} if there is no such table. */
+    /** Reads a row linearizably. Rejected with {@link DatabaseError#NO_SUCH_TABLE} if there is no such table. */
     CompletableFuture<Optional<Row>> read(String table, Key key);
 
     /**
-     * The current state of the database at this member.
+     * Returns a snapshot of this member's replica. Close it after use.
      *
      * @throws NotExecutedException as {@link #get} does
      */
     DatabaseSnapshot snapshot();
 
     /**
-     * The database at a revision.
+     * Returns a snapshot at a revision. Close it after use.
      *
      * @throws RejectedException with {@link DatabaseError#COMPACTED} if the revision is no longer kept
-     * @throws NotExecutedException as {@link #get} does, and if this
-     *     member has not reached it yet: wait for it with {@link #linearizableSnapshot}
+     * @throws NotExecutedException as {@link #get} does, and if this member has not reached it yet: wait for it with
+     *     {@link #linearizableSnapshot}
      */
     DatabaseSnapshot snapshotAt(long revision);
 
-    /** The database, linearizable: with everything that was acknowledged anywhere before this call. */
+    /** Returns a snapshot that contains everything that was acknowledged anywhere before this call. Close it after use. */
     CompletableFuture<DatabaseSnapshot> linearizableSnapshot();
 
-    /** The revision of this member: the last entry of the log that wrote something here. */
+    /** The revision of this member's replica: the index of the last log entry that wrote to it. */
     long revision();
 
     /** The oldest revision that can be read. */
     long oldestRevision();
 
-    /** Drops the versions that were overwritten up to this revision. The group does that automatically beyond 65,536 writes or 64 MiB of them. */
+    /**
+     * Discards the old versions of rows that were overwritten up to this revision. The group compacts automatically when the history
+     * exceeds 65,536 writes or 64 MiB.
+     */
     CompletableFuture<Long> compact(long revision);
 
     // Watches
 
     /**
-     * Notifies a listener of all changes to the rows of a range, until the registration is closed. The listener misses
-     * nothing, or is told what it missed.
+     * Notifies a listener of all changes to the rows of a range, until the registration is closed. If the listener misses events,
+     * {@link WatchListener#compacted} reports the gap.
      *
-     * @param watch for this registration alone: it keeps the position
+     * @param watch the range to watch; it records the listener's progress, so it can't be shared
      * @throws IllegalStateException if the watch has a listener already
      * @throws IllegalArgumentException if the name of the table is invalid
      */
     Registration watch(Watch watch, WatchListener listener);
 
-    /** Statistics: values by name, sorted. */
+    /** The model's statistics, sorted by name. */
     Map<String, String> statistics();
 }

@@ -1,6 +1,6 @@
 package org.consort.database;
 
-/** Why the database rejected a request. Nothing of a rejected request has been done, and nothing was lost. */
+/** The reason why the database rejected a request. A rejected request has had no effect. */
 public enum DatabaseError implements org.consort.ErrorCode {
     /** There is no table of this name. */
     NO_SUCH_TABLE,
@@ -10,7 +10,7 @@ public enum DatabaseError implements org.consort.ErrorCode {
     CONFLICT,
     /** Another owner's lock blocks the request. */
     LOCKED,
-    /** The token belongs to a lock that is not held any more, or never was: it was released, its lease expired, or its member left. */
+    /** The token belongs to a lock that is not held. It may have been released, its lease may have expired, or its member may have left. */
     STALE_TOKEN,
     /** The lock that the request names is held, but does not exclusively cover what the request writes. */
     NOT_COVERED,
@@ -18,11 +18,11 @@ public enum DatabaseError implements org.consort.ErrorCode {
     DEADLOCK,
     /** The lock was not granted before the timeout of the request. */
     TIMED_OUT,
-    /** The table would have more bytes than its quota allows; clears by itself as rows are deleted or expire. */
+    /** The table would exceed its quota. Writes succeed again after rows are deleted or expire. */
     QUOTA,
     /** The revision is older than the oldest one that is kept. */
     COMPACTED,
-    /** A limit that all members share is reached: of tables, of locks, of rows of one request. */
+    /** A fixed limit is reached: the number of tables, of locks, or of rows in one request. */
     LIMIT,
     /** The body of the transaction threw. */
     BODY_FAILED,

@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.consort.RejectedException;
 
 /**
- * The database at this member as it was at one revision. It does not change while the log continues, and makes this member
- * keep everything that is overwritten after it: close it. Thread-safe.
+ * A read-only view of the database at one revision. Close it after use: while it is open, this member retains all versions that are
+ * overwritten later. Thread-safe.
  */
 public interface DatabaseSnapshot extends AutoCloseable {
 
@@ -14,24 +14,24 @@ public interface DatabaseSnapshot extends AutoCloseable {
     long revision();
 
     /**
-     * A row.
+     * Reads a row.
      *
      * @throws RejectedException if there is no such table
-     * @throws IllegalStateException if the reading is closed
+     * @throws IllegalStateException if the snapshot is closed
      */
     Optional<Row> get(String table, Key key);
 
     /**
-     * The first rows of a range, in the order of keys. To continue, start from the last row's {@link Key#next}.
+     * Reads the first rows of a range, in key order. To continue, start from the last row's {@link Key#next}.
      *
-     * @param limit how many at most
+     * @param limit the maximum number of rows
      * @throws RejectedException if there is no such table
-     * @throws IllegalStateException if the reading is closed
+     * @throws IllegalStateException if the snapshot is closed
      * @throws IllegalArgumentException if the limit is less than 1
      */
     List<Row> scan(String table, KeyRange range, int limit);
 
-    /** Releases what it keeps. */
+    /** Releases the versions that this snapshot retains. */
     @Override
     void close();
 }

@@ -11,20 +11,20 @@ import java.util.Optional;
  * <p>Conflicting requests are granted in log order. A request can be part of a deadlock only if its owner already holds other locks; see
  * {@link #sameOwnerAs}.
  *
- * @param scopes what to lock; 1 to {@value #SCOPES} scopes
+ * @param scopes what to lock; 1 to {@value #MAX_SCOPES} scopes
  * @param lease the maximum time for which the lock is held, unless it is renewed. If empty, the lock is held until it is released or the
  *     member leaves
  * @param timeout the maximum time to wait for the lock. Zero means not to wait, and empty means to wait indefinitely
- * @param with a lock that the same owner already holds; empty for a new owner
+ * @param heldLock a lock that the same owner already holds; empty for a new owner
  */
 public record LockRequest(
-        List<Scope> scopes, Optional<Duration> lease, Optional<Duration> timeout, Optional<LockHandle> with) {
+        List<Scope> scopes, Optional<Duration> lease, Optional<Duration> timeout, Optional<LockHandle> heldLock) {
 
     /** Maximum number of scopes of a request. */
-    public static final int SCOPES = 256;
+    public static final int MAX_SCOPES = 256;
 
     /** Maximum lease, timeout and time to live. */
-    public static final Duration LONGEST = Duration.ofDays(3650);
+    public static final Duration MAX_DURATION = Duration.ofDays(3650);
 
     /**
      * A range of keys to lock.
@@ -42,9 +42,9 @@ public record LockRequest(
      */
     public LockRequest {
         scopes = List.copyOf(scopes);
-        if (scopes.isEmpty() || scopes.size() > SCOPES) {
-            throw new IllegalArgumentException(
-                    "a lock request has 1 to " + SCOPES + " scopes, not " + scopes.size() + ": lock a range instead");
+        if (scopes.isEmpty() || scopes.size() > MAX_SCOPES) {
+            throw new IllegalArgumentException("a lock request has 1 to " + MAX_SCOPES + " scopes, not " + scopes.size()
+                    + ": lock a range instead");
         }
         lease.ifPresent(time -> check("lease", time, Duration.ofMillis(1)));
         timeout.ifPresent(time -> check("timeout", time, Duration.ZERO));
@@ -78,28 +78,28 @@ public record LockRequest(
     public LockRequest and(LockRequest other) {
         List<Scope> all = new ArrayList<>(scopes);
         all.addAll(other.scopes);
-        return new LockRequest(all, lease, timeout, with);
+        return new LockRequest(all, lease, timeout, heldLock);
     }
 
     /** Returns a copy with a lease. */
     public LockRequest lease(Duration time) {
-        return new LockRequest(scopes, Optional.of(time), timeout, with);
+        return new LockRequest(scopes, Optional.of(time), timeout, heldLock);
     }
 
     /** Returns a copy with a timeout. */
     public LockRequest timeout(Duration time) {
-        return new LockRequest(scopes, lease, Optional.of(time), with);
+        return new LockRequest(scopes, lease, Optional.of(time), heldLock);
     }
 
     /** Returns a copy that belongs to the owner of a lock that is already held. */
-    public LockRequest sameOwnerAs(LockHandle grant) {
-        return new LockRequest(scopes, lease, timeout, Optional.of(grant));
+    public LockRequest sameOwnerAs(LockHandle handle) {
+        return new LockRequest(scopes, lease, timeout, Optional.of(handle));
     }
 
     private static void check(String what, Duration time, Duration least) {
-        if (time.compareTo(least) < 0 || time.compareTo(LONGEST) > 0) {
+        if (time.compareTo(least) < 0 || time.compareTo(MAX_DURATION) > 0) {
             throw new IllegalArgumentException(
-                    "a " + what + " of " + time + ": use " + least + " to " + LONGEST.toDays() + " days");
+                    "a " + what + " of " + time + ": use " + least + " to " + MAX_DURATION.toDays() + " days");
         }
     }
 }

@@ -6,17 +6,17 @@ package org.consort.database;
  * @param name the table's name
  * @param revision the revision at which it was created
  * @param rows the number of rows
- * @param bytes the size that counts towards the quota: keys, values, and {@link #ROW_BYTES} for each row
+ * @param bytes the size that counts towards the quota: keys, values, and {@link #ROW_OVERHEAD_BYTES} for each row
  * @param quotaBytes the maximum size
  */
 public record TableInfo(String name, long revision, long rows, long bytes, long quotaBytes) {
 
     /** The overhead that each row adds to the size of its table, in bytes. */
-    public static final int ROW_BYTES = 64;
+    public static final int ROW_OVERHEAD_BYTES = 64;
 
     /** The default quota of a table: 1 GiB. */
-    public static final long QUOTA_BYTES = 1L << 30;
+    public static final long DEFAULT_QUOTA_BYTES = 1L << 30;
 
     /** The largest quota: 1 TiB. */
-    public static final long QUOTA_LIMIT = 1L << 40;
+    public static final long MAX_QUOTA_BYTES = 1L << 40;
 }

@@ -11,23 +11,23 @@ import java.util.Optional;
  * all. Its steps run in order, and each sees what the previous steps have written. If the condition of a step does not hold, the whole
  * transaction is refused. Immutable.
  *
- * @param steps the steps, 1 to {@value #STEPS}
+ * @param steps the steps, 1 to {@value #MAX_STEPS}
  * @param lock the lock under which it writes; without one, it can write only keys that are not locked
  * @param unlocks whether the transaction also releases the lock, if it is executed
  */
 public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock, boolean unlocks) {
 
     /** Maximum number of steps. */
-    public static final int STEPS = 4096;
+    public static final int MAX_STEPS = 4096;
 
     /** Maximum number of rows that one step deletes. */
-    public static final int RANGE_ROWS = 4096;
+    public static final int MAX_RANGE_ROWS = 4096;
 
     /** Maximum size of a value, in bytes. */
-    public static final int VALUE_BYTES = 1 << 20;
+    public static final int MAX_VALUE_BYTES = 1 << 20;
 
     /** Maximum size of all keys and values, in bytes. */
-    public static final int BYTES = 4 << 20;
+    public static final int MAX_BYTES = 4 << 20;
 
     /**
      * Checks the bounds.
@@ -36,16 +36,16 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
      */
     public Transaction {
         steps = List.copyOf(steps);
-        if (steps.isEmpty() || steps.size() > STEPS) {
-            throw new IllegalArgumentException("a transaction has 1 to " + STEPS + " steps, not " + steps.size());
+        if (steps.isEmpty() || steps.size() > MAX_STEPS) {
+            throw new IllegalArgumentException("a transaction has 1 to " + MAX_STEPS + " steps, not " + steps.size());
         }
         if (unlocks && lock.isEmpty()) {
             throw new IllegalArgumentException("a transaction without a lock has none to release");
         }
         long bytes = steps.stream().mapToLong(Transaction::bytesOf).sum();
-        if (bytes > BYTES) {
+        if (bytes > MAX_BYTES) {
             throw new IllegalArgumentException(
-                    "a transaction of " + bytes + " bytes: use " + BYTES + " at most, or several under one lock");
+                    "a transaction of " + bytes + " bytes: use " + MAX_BYTES + " at most, or several under one lock");
         }
     }
 
@@ -95,7 +95,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         /**
          * Writes a row.
          *
-         * @throws IllegalArgumentException if the key is empty or the value larger than {@link #VALUE_BYTES}
+         * @throws IllegalArgumentException if the key is empty or the value larger than {@link #MAX_VALUE_BYTES}
          */
         public Builder put(String table, Key key, byte[] value) {
             return add(new TransactionStep.Put(table, checked(key), checked(value), Optional.empty()));
@@ -106,12 +106,12 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
          * a few tenths of a second late.
          *
          * @throws IllegalArgumentException if the key is empty, the value too large, or the time not from 1 ms to
-         *     {@link LockRequest#LONGEST}
+         *     {@link LockRequest#MAX_DURATION}
          */
         public Builder put(String table, Key key, byte[] value, Duration timeToLive) {
-            if (timeToLive.compareTo(Duration.ofMillis(1)) < 0 || timeToLive.compareTo(LockRequest.LONGEST) > 0) {
-                throw new IllegalArgumentException(
-                        "a time to live of " + timeToLive + ": use 1 ms to " + LockRequest.LONGEST.toDays() + " days");
+            if (timeToLive.compareTo(Duration.ofMillis(1)) < 0 || timeToLive.compareTo(LockRequest.MAX_DURATION) > 0) {
+                throw new IllegalArgumentException("a time to live of " + timeToLive + ": use 1 ms to "
+                        + LockRequest.MAX_DURATION.toDays() + " days");
             }
             return add(new TransactionStep.Put(table, checked(key), checked(value), Optional.of(timeToLive)));
         }
@@ -121,7 +121,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(new TransactionStep.Delete(table, checked(key)));
         }
 
-        /** Deletes the rows of a range. The transaction fails if there are more than {@value Transaction#RANGE_ROWS}. */
+        /** Deletes the rows of a range. The transaction fails if there are more than {@value Transaction#MAX_RANGE_ROWS}. */
         public Builder delete(String table, KeyRange range) {
             return add(new TransactionStep.DeleteRange(table, range));
         }
@@ -134,9 +134,9 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(table, key, delta, Long.MIN_VALUE);
         }
 
-        /** Like {@link #add(String, Key, long)}, but continues only if the sum is at least {@code least} and does not overflow. */
-        public Builder add(String table, Key key, long delta, long least) {
-            return add(new TransactionStep.Add(table, checked(key), delta, least));
+        /** Like {@link #add(String, Key, long)}, but continues only if the sum is at least {@code minimum} and does not overflow. */
+        public Builder add(String table, Key key, long delta, long minimum) {
+            return add(new TransactionStep.Add(table, checked(key), delta, minimum));
         }
 
         /** Reads a row as it is after the previous steps. The row is returned in {@link CommitResult#rows}. */
@@ -145,15 +145,15 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         /** Writes under a lock: everything that is written must be in its exclusive scopes, and the lock must still be held. */
-        public Builder withLock(LockHandle grant) {
-            lock = Optional.of(grant);
+        public Builder withLock(LockHandle handle) {
+            lock = Optional.of(handle);
             return this;
         }
 
         /** Writes under a lock, and releases it in the same log entry. */
-        public Builder withLockThenUnlock(LockHandle grant) {
+        public Builder withLockThenUnlock(LockHandle handle) {
             unlocks = true;
-            return withLock(grant);
+            return withLock(handle);
         }
 
         /**
@@ -190,8 +190,8 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         }
 
         private static ByteBuffer checked(byte[] value) {
-            if (value.length > VALUE_BYTES) {
-                throw new IllegalArgumentException("a value of " + value.length + " bytes: use " + VALUE_BYTES
+            if (value.length > MAX_VALUE_BYTES) {
+                throw new IllegalArgumentException("a value of " + value.length + " bytes: use " + MAX_VALUE_BYTES
                         + " at most, or several rows in one transaction");
             }
             return ByteBuffer.wrap(value.clone()).asReadOnlyBuffer();

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.consort.RejectedException;
 
 /**
- * What the body of a transaction reads and writes with. It reads one revision, and the transaction's own writes. Nothing is
- * written before the body returns. Only for the thread of the body, until the body returns.
+ * The interface through which the body of a transaction reads and writes. Reads see one revision, plus the transaction's own writes. Writes
+ * are buffered until the body returns. Use it only on the body's thread, and only until the body returns.
  */
 public interface TransactionContext {
 
@@ -15,14 +15,14 @@ public interface TransactionContext {
     long revision();
 
     /**
-     * A row.
+     * Reads a row.
      *
      * @throws RejectedException if there is no such table
      */
     Optional<Row> get(String table, Key key);
 
     /**
-     * The first rows of a range.
+     * Reads the first rows of a range, in key order.
      *
      * @throws RejectedException if there is no such table
      */
@@ -31,25 +31,25 @@ public interface TransactionContext {
     /** Writes a row when the transaction commits. */
     void put(String table, Key key, byte[] value);
 
-    /** The same for a row that expires. */
+    /** Writes a row with a time to live when the transaction commits. */
     void put(String table, Key key, byte[] value, Duration timeToLive);
 
     /** Deletes a row when the transaction commits, if it exists. */
     void delete(String table, Key key);
 
     /**
-     * The body of a transaction. It may run several times, and should do nothing except read and write through its session.
+     * The body of a transaction. It may run several times, and should do nothing except read and write through its context.
      *
-     * @param <T> what it returns
+     * @param <T> the type of its result
      */
     @FunctionalInterface
     interface Body<T> {
 
         /**
-         * Reads and writes. On a worker thread.
+         * Reads and writes through the context. Called on a worker thread.
          *
-         * @throws Exception to give up: nothing is written
+         * @throws Exception to abort the transaction; nothing is written
          */
-        T run(TransactionContext session) throws Exception;
+        T run(TransactionContext context) throws Exception;
     }
 }

@@ -28,8 +28,8 @@ public sealed interface TransactionStep {
     /** Deletes the rows of a range. */
     record DeleteRange(String table, KeyRange range) implements TransactionStep {}
 
-    /** Adds to a number; continues only if the sum is not less than {@code least}. */
-    record Add(String table, Key key, long delta, long least) implements TransactionStep {}
+    /** Adds to a number; continues only if the sum is not less than {@code minimum}. */
+    record Add(String table, Key key, long delta, long minimum) implements TransactionStep {}
 
     /** Reads a row, as it is after the previous steps. */
     record Get(String table, Key key) implements TransactionStep {}

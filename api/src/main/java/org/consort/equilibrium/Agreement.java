@@ -24,9 +24,9 @@ public record Agreement<T>(Equilibrium equilibrium, String name, AgreementKind<T
         equilibrium.propose(name, kind, value);
     }
 
-    /** See {@link Equilibrium#view}. */
-    public Optional<AgreementStatus<T>> view() {
-        return equilibrium.view(name, kind);
+    /** See {@link Equilibrium#status}. */
+    public Optional<AgreementStatus<T>> status() {
+        return equilibrium.status(name, kind);
     }
 
     /** See {@link Equilibrium#onSettled}. */

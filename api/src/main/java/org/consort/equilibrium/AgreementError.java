@@ -5,12 +5,12 @@ public enum AgreementError implements org.consort.ErrorCode {
     /** There is no agreement of this name, or it was dropped. */
     NO_SUCH_AGREEMENT,
     /** The agreement has another kind or another ε. */
-    KIND_DIFFERS,
+    KIND_MISMATCH,
     /** The members do not all hold the same value, or have not all reported it yet: there is nothing to freeze. */
     NOT_SETTLED,
     /** The move function of the agreement is not registered at this node. */
     NO_SUCH_FUNCTION,
-    /** With this, the joined value would be larger than {@link MaxMap#VALUE_BYTES}. */
+    /** The proposal would make the map larger than {@link MaxMap#MAX_VALUE_BYTES}. */
     TOO_LARGE,
     /** The maximum number of agreements is reached. */
     LIMIT,

@@ -8,14 +8,14 @@ import java.util.Optional;
  * @param name its name
  * @param index index of the entry that opened it
  * @param kind how its members converge
- * @param standing its status at this member; empty if nothing was proposed
+ * @param status its status at this member; empty if nothing was proposed
  * @param frozen the value that was frozen last; empty if there is none
- * @param trouble why this member's value does not move, as a message for operators; empty if it does
+ * @param detail why this member's value does not move, as a message for operators; empty if it does
  */
 public record AgreementInfo(
         String name,
         long index,
         AgreementKind<?> kind,
-        Optional<? extends AgreementStatus<?>> standing,
+        Optional<? extends AgreementStatus<?>> status,
         Optional<? extends FrozenValue<?>> frozen,
-        String trouble) {}
+        String detail) {}

@@ -8,32 +8,33 @@ import org.consort.Registration;
 import org.consort.RejectedException;
 
 /**
- * Lets the members of a group agree on values without a lock, and without a log entry for each change. Any member can propose a value at any time.
- * The members exchange their values, and when none has anything new to send, the log records that they agree.
+ * Lets the members of a group agree on values without a lock, and without a log entry for each change. Any member can propose a value at
+ * any time. The members exchange their values, and when none has anything new to send, the log records that they agree.
  *
- * <p>Get it with {@code group.abstraction(Equilibrium.class)}, or as an OSGi service with the property {@code consort.group}. The object remains
+ * <p>Get it with {@code group.get(Equilibrium.class)}, or as an OSGi service with the property {@code consort.group}. The object remains
  * valid for as long as the node takes part in the group.
  *
  * <pre>{@code
  * Agreement<Double> load = equilibrium.agreement("load", new Average(0.01));
- * load.open().join();                                           // one entry; each member may
+ * load.open().join();                                           // any member may open it
  * load.propose(0.7);                                            // outside the log, as often as you like
- * load.onSettled(0.01, standing -> adapt(standing.value()));    // decided, at the same place of the log everywhere
- * double agreed = load.freeze().join();                         // committed
+ * load.onSettled(0.01, status -> adapt(status.value()));        // called at the same log position at all members
+ * double agreed = load.freeze().join();                         // final
  * }</pre>
  *
- * <p>A value has three states. The <em>view</em> is what this member knows now. A value is <em>settled</em> if all members of the view held it at one
- * position of the log; the next proposal revokes it. A <em>frozen</em> value is an entry of the log, and stays.
+ * <p>A value has three states. The <em>current</em> value is what this member knows now. A value is <em>settled</em> if all members of the
+ * view held it at one position of the log; the next proposal revokes it. A <em>frozen</em> value is an entry of the log, and is final.
  *
- * <p>Methods that return a future do not block. The future completes on the group's callback thread, with the result or exceptionally with a
- * {@link ConsortException}. Other methods throw one if the request is not possible, for example before this node has joined, or while the model's bundle is being
- * updated. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for other names, methods throw {@link IllegalArgumentException}.
+ * <p>Methods that return a future do not block. The future completes on the group's callback thread, with the result or exceptionally with
+ * a {@link ConsortException}. Other methods throw one if the request is not possible, for example before this node has joined, or while the
+ * model's bundle is being updated. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for other names, methods throw
+ * {@link IllegalArgumentException}.
  */
 public interface Equilibrium {
 
     /**
      * Opens an agreement. If one of this name and kind exists already, nothing changes. The result is the index of the entry that opened it. Rejected
-     * with {@link AgreementError#KIND_DIFFERS} if the existing one has another kind or another ε.
+     * with {@link AgreementError#KIND_MISMATCH} if the existing one has another kind or another ε.
      */
     CompletableFuture<Long> open(String name, AgreementKind<?> kind);
 
@@ -44,22 +45,22 @@ public interface Equilibrium {
     Map<String, AgreementInfo> agreements();
 
     /**
-     * Proposes a value of this member. Only the last proposal of a member counts, except for a {@link MaxMap}, where all do. The call does not block.
-     * It adds no entry to the log, except one if the agreement was settled. The proposal remains in force while this process runs, even if the node
-     * is excluded from the group and rejoins.
+     * Proposes a value of this member. Only the last proposal of a member counts, except for a {@link MaxMap}, where all do. The call does
+     * not block. It adds no entry to the log, except one if the agreement was settled. The proposal remains in effect while this process
+     * runs, even if the node is excluded from the group and rejoins.
      *
      * @throws IllegalArgumentException if the value is not finite, or a name in it is empty or longer than 256 characters
-     * @throws RejectedException if this member knows no such agreement, if it has another kind, if the value is too large, or if its move function is not
-     *     registered
+     * @throws RejectedException if this member knows no such agreement, if it has another kind, if the value is too large, or if its move
+     *     function is not registered
      */
     <T> void propose(String name, AgreementKind<T> kind, T value);
 
     /**
-     * The status of the agreement as this member knows it now. Asks no other member. Empty if nothing was proposed.
+     * The status of the agreement as this member knows it now. This is a local read. Empty if nothing was proposed.
      *
      * @throws RejectedException if this member knows no such agreement, or it has another kind
      */
-    <T> Optional<AgreementStatus<T>> view(String name, AgreementKind<T> kind);
+    <T> Optional<AgreementStatus<T>> status(String name, AgreementKind<T> kind);
 
     /**
      * Notifies the listener whenever the agreement settles with a spread of at most ε, and when that is revoked, until the registration is closed. If
@@ -72,9 +73,9 @@ public interface Equilibrium {
     <T> Registration onSettled(String name, AgreementKind<T> kind, double epsilon, SettledListener<T> listener);
 
     /**
-     * Commits the group to the settled value, by an entry of the log. The value includes everything that this member has proposed before. The result
-     * is the value; {@link #frozen} also has the receipt of the entry. Rejected with {@link AgreementError#NOT_SETTLED} while members are still moving: wait for
-     * {@link #onSettled}. The agreement continues, and can be frozen again.
+     * Makes the settled value final, with an entry of the log. The value includes everything that this member has proposed before. The
+     * result is the value; {@link #frozen} also has the receipt of the entry. Rejected with {@link AgreementError#NOT_SETTLED} while
+     * members are still moving: wait for {@link #onSettled}. The agreement continues, and can be frozen again.
      */
     <T> CompletableFuture<T> freeze(String name, AgreementKind<T> kind);
 

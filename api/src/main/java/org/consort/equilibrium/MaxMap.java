@@ -12,7 +12,7 @@ import java.util.Map;
 public record MaxMap() implements AgreementKind<Map<String, Long>> {
 
     /** The maximum size of a map, in bytes. Each entry takes the UTF-8 length of its name plus 10 bytes. */
-    public static final int VALUE_BYTES = 1 << 16;
+    public static final int MAX_VALUE_BYTES = 1 << 16;
 
     @Override
     public double epsilon() {

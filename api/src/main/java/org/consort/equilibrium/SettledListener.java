@@ -10,7 +10,7 @@ import org.consort.Receipt;
 public interface SettledListener<T> {
 
     /** All members of the view hold this value. */
-    void settled(AgreementStatus<T> standing);
+    void settled(AgreementStatus<T> status);
 
     /** The value is no longer settled: a member has proposed something else, or the view has changed. Called only after {@link #settled}. */
     default void revoked(Receipt receipt) {}

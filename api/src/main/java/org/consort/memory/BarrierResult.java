@@ -9,5 +9,5 @@ package org.consort.memory;
 public record BarrierResult(long index, int arrival) {
 
     /** Maximum number of parties of a barrier. */
-    public static final int PARTIES = 4096;
+    public static final int MAX_PARTIES = 4096;
 }

@@ -9,21 +9,21 @@ import org.consort.Registration;
 import org.consort.RejectedException;
 
 /**
- * Keeps regions of bytes at every member, and changes them in the order of the group's log.
+ * Shared memory: regions of bytes that are replicated at every member, and changed in the order of the group's log.
  *
- * <p>Get it by {@code group.abstraction(Memory.class)}, or as an OSGi service with the property {@code consort.group}. It
- * stays the same for as long as the group is held. Bytes are read and written by a {@link Session}:
+ * <p>Get it with {@code group.get(Memory.class)}, or as an OSGi service with the property {@code consort.group}. The object remains valid
+ * until the node leaves the group. Read and write bytes through a {@link Session}:
  *
  * <pre>{@code
  * memory.create("board", 1 << 20).join();
  * Session session = Session.on(memory);
  * Region board = session.region("board");
  * board.setLong(0, 42);                                        // plain: only this session sees it for now
- * board.setRelease(Type.INT, 8, 1);                            // one log entry contains both
- * board.getAndAdd(Type.LONG, 16, 1L).join();                   // ordered, atomic
+ * board.setRelease(NumberType.INT, 8, 1);                      // one log entry contains both
+ * board.getAndAdd(NumberType.LONG, 16, 1L).join();             // ordered, atomic
  * }</pre>
  *
- * <p>Numbers are little-endian. What each mode guarantees, and which anomalies it permits:
+ * <p>Numbers are little-endian. The table shows what each mode guarantees, and which anomalies it permits.
  *
  * <table>
  * <caption>modes</caption>
@@ -46,15 +46,14 @@ import org.consort.RejectedException;
  *     <td>none</td></tr>
  * </table>
  *
- * <p>In no mode do two members see writes in different orders, or a part of an entry without the rest, or an old value after
- * a newer one.
+ * <p>In every mode, all members see writes in the same order. A read never sees a part of an entry, or an old value after a newer one.
  *
- * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on the
- * group's callback thread, with the result or exceptionally with a {@link ConsortException}. A {@link RejectedException} has a
- * {@link MemoryError}. Before this node has joined, and while it is not in the group's view, requests fail
- * with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is
- * being updated, with {@link org.consort.Outcome.Reason#BUSY}, and reads of the replica throw {@link NotExecutedException}, as they do before the node has joined. Names
- * have 1 to 64 characters of {@code [A-Za-z0-9._-]}; everything else throws {@link IllegalArgumentException}.
+ * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on the group's callback
+ * thread, with the result or exceptionally with a {@link ConsortException}. A {@link RejectedException} has a {@link MemoryError}. Before
+ * this node has joined, and while it is not in the group's view, requests fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while
+ * the model's bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}, and reads of the replica throw
+ * {@link NotExecutedException}, as they do before the node has joined. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; other names
+ * cause an {@link IllegalArgumentException}.
  */
 public interface Memory {
 
@@ -64,7 +63,7 @@ public interface Memory {
      * {@link MemoryError#QUOTA} if the total size of all regions would exceed this node's setting {@code memory.limit.bytes}.
      * Memory is allocated as bytes are written, 64 KiB at a time.
      *
-     * @throws IllegalArgumentException if the name is invalid, or the size not from 1 to {@link RegionInfo#SIZE_LIMIT}
+     * @throws IllegalArgumentException if the name is invalid, or the size not from 1 to {@link RegionInfo#MAX_SIZE_BYTES}
      */
     CompletableFuture<Long> create(String region, long sizeBytes);
 
@@ -78,15 +77,15 @@ public interface Memory {
     Map<String, RegionInfo> regions();
 
     /**
-     * Waits until this many parties have arrived at a barrier. The entry of the last one lets all of them pass, at every
-     * member. A member that leaves the view or rejoins while it waits no longer counts, and neither does a party whose outcome
-     * is unknown. A member can arrive several times, and counts each time. Rejected with {@link MemoryError#PARTIES_DIFFER} if
-     * others wait there for another number of parties. To give up, cancel or complete the future itself, not one that depends on it. The party no longer counts once the log has its withdrawal, or the next arrival of this member.
+     * Waits until this many parties have arrived at a barrier. When the last one arrives, all of them pass. A member that leaves the view
+     * or rejoins while it waits no longer counts, and neither does a party whose outcome is unknown. A member can arrive several times, and
+     * counts each time. Rejected with {@link MemoryError#PARTIES_MISMATCH} if others wait there for another number of parties. To give up,
+     * cancel or complete the future itself, not one that depends on it. The party no longer counts once its withdrawal, or this member's
+     * next arrival, is in the log.
      *
      * <p>{@link Session#awaitBarrier} releases what the session has written before it waits.
      *
-     * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to
-     *     {@link BarrierResult#PARTIES}
+     * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to {@link BarrierResult#MAX_PARTIES}
      */
     CompletableFuture<BarrierResult> awaitBarrier(String name, int parties);
 
@@ -94,10 +93,10 @@ public interface Memory {
     CompletableFuture<Long> leaveBarrier(String barrier);
 
     /**
-     * Notifies a listener of everything that is written to a range, in the order of the log, from now on until the
-     * registration is closed. The listener misses nothing, or is told what it missed.
+     * Notifies a listener of everything that is written to a range, in the order of the log, from now on until the registration is closed.
+     * If the listener misses writes, {@link RegionListener#compacted} reports the gap.
      *
-     * @param watch for this registration alone: it keeps the position
+     * @param watch the range to watch; it records the listener's progress, so it can't be shared
      * @throws IllegalStateException if the watch has a listener already
      */
     Registration watch(RegionWatch watch, RegionListener listener);
@@ -106,11 +105,11 @@ public interface Memory {
      * Completes when this member has everything that was acknowledged or read anywhere before the call. Later reads at this
      * member are no older than that.
      */
-    CompletableFuture<Receipt> latest();
+    CompletableFuture<Receipt> sync();
 
     /** The last log entry that this member's replica contains. */
     Receipt position();
 
-    /** Statistics: values by name, sorted. */
+    /** The model's statistics, sorted by name. */
     Map<String, String> statistics();
 }

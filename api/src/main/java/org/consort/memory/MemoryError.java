@@ -1,6 +1,6 @@
 package org.consort.memory;
 
-/** Why the memory rejected a request. Nothing of a rejected request has been done, and nothing was lost. */
+/** The reason why the shared memory rejected a request. A rejected request has had no effect. */
 public enum MemoryError implements org.consort.ErrorCode {
     /** There is no region of this name, or it was dropped in the meantime. */
     NO_SUCH_REGION,
@@ -13,10 +13,12 @@ public enum MemoryError implements org.consort.ErrorCode {
     /** The offset of an atomic operation is not a multiple of the number's width. */
     MISALIGNED,
     /** Others wait at the barrier for another number of parties. */
-    PARTIES_DIFFER,
+    PARTIES_MISMATCH,
     /** The party was withdrawn from the barrier. */
     WITHDRAWN,
-    /** A limit that all members share is reached: of regions, or of parties that wait at barriers. */
+    /**
+     * A fixed limit is reached: the number of regions, the number of parties that wait at barriers, or the size of a session's write set.
+     */
     LIMIT,
     /** The entry is malformed: it came from another version of Consort, or from an attacker. */
     MALFORMED

@@ -13,36 +13,36 @@ import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.RegionView;
 
 /**
- * A region as one {@link Session} sees it: numbers and bytes at offsets, little-endian, in the modes that {@link Memory}
- * describes. For the session's thread.
+ * A region as one {@link Session} sees it: numbers and bytes at offsets, little-endian, in the modes that {@link Memory} describes. Use it
+ * only on the session's thread.
  *
- * <p><em>Plain</em> access uses this member's replica. A read takes some nanoseconds, and needs no lock and no memory, as
- * long as the session has no unreleased writes. Each read sees one log position, wherever its bytes are: a number is never
- * torn, and an entry is never seen partially. A range of up to {@link #RANGE_BYTES} is read as a whole.
+ * <p><em>Plain</em> access uses this member's replica. A read takes a few nanoseconds, and needs no lock and no allocation, as long as the
+ * session has no unreleased writes. Each read sees one log position, wherever its bytes are: a number is never torn, and an entry is never
+ * seen partially. A range of up to {@link #MAX_READ_BYTES} is read as a whole.
  *
- * <p>Access outside the region throws {@link IndexOutOfBoundsException}. If the region does not exist at this member, plain
- * access throws {@link RejectedException}, and all other modes fail with it.
+ * <p>Access outside the region throws {@link IndexOutOfBoundsException}. If the region does not exist at this member, plain access throws
+ * {@link RejectedException}, and all other modes fail with it.
  */
 public final class Region {
 
     /** Maximum number of bytes that are read at once. */
-    public static final int RANGE_BYTES = 1 << 16;
+    public static final int MAX_READ_BYTES = 1 << 16;
 
     private final Session session;
     private final String name;
-    private RegionView area = new UnresolvedRegion();
+    private RegionView view = new UnresolvedRegion();
 
     Region(Session session, String name) {
         this.session = session;
         this.name = name;
     }
 
-    /** Its name. */
+    /** The region's name. */
     public String name() {
         return name;
     }
 
-    /** Its size. */
+    /** The region's size, in bytes. */
     public long sizeBytes() {
         return at(0, 0).sizeBytes();
     }
@@ -66,11 +66,11 @@ public final class Region {
 
     /** Reads 8 bytes. */
     public long getLong(long offset) {
-        RegionView here = area;
+        RegionView here = view;
         if ((offset & 7) == 0 && offset >= 0 && offset <= here.sizeBytes() - 8 && session.isClean()) {
             long stamp = here.stamp();
             long value = here.word(offset >>> 3);
-            if (here.isStill(stamp)) {
+            if (here.validate(stamp)) {
                 return value;
             }
         }
@@ -90,8 +90,8 @@ public final class Region {
     /**
      * Reads bytes, all as of one log position.
      *
-     * @param into is filled; at most {@link #RANGE_BYTES}
-     * @return the same
+     * @param into the array to fill; at most {@link #MAX_READ_BYTES} long
+     * @return {@code into}
      */
     public byte[] get(long offset, byte[] into) {
         checkLength(into.length);
@@ -131,7 +131,7 @@ public final class Region {
     /**
      * Writes bytes.
      *
-     * @throws RejectedException with {@link MemoryError#LIMIT} if the write set would be larger than {@link Session#WRITE_SET_BYTES}
+     * @throws RejectedException with {@link MemoryError#LIMIT} if the write set would be larger than {@link Session#MAX_WRITE_SET_BYTES}
      */
     public void set(long offset, byte[] bytes) {
         RegionView here = at(offset, bytes.length);
@@ -141,12 +141,12 @@ public final class Region {
 
     // Acquire and release
 
-    /** Reads this member's replica, once all earlier requests of the session are decided. */
+    /** Reads this member's replica, once all earlier requests of the session have completed. */
     public <T> CompletableFuture<T> getAcquire(NumberType<T> type, long offset) {
         return when(session.acquire(), number(type, offset));
     }
 
-    /** The same for bytes; at most {@link #RANGE_BYTES}. */
+    /** Reads up to {@link #MAX_READ_BYTES} bytes, once all earlier requests of the session have completed. */
     public CompletableFuture<byte[]> getAcquire(long offset, int length) {
         return when(session.acquire(), bytes(offset, length));
     }
@@ -159,7 +159,7 @@ public final class Region {
         });
     }
 
-    /** The same for bytes. */
+    /** Writes bytes, and publishes them and all other writes of the session as one entry. Returns its index. */
     public CompletableFuture<Long> setRelease(long offset, byte[] bytes) {
         return attempt(() -> {
             set(offset, bytes);
@@ -171,42 +171,39 @@ public final class Region {
 
     /** Reads this member's replica, once it is fresh enough. */
     public <T> CompletableFuture<T> get(NumberType<T> type, long offset, StalenessBound bound) {
-        return when(session.fresh(bound), number(type, offset));
+        return when(session.syncIfStale(bound), number(type, offset));
     }
 
-    /** The same for bytes; at most {@link #RANGE_BYTES}. */
+    /** Reads up to {@link #MAX_READ_BYTES} bytes, once this member's replica is fresh enough. */
     public CompletableFuture<byte[]> get(long offset, int length, StalenessBound bound) {
-        return when(session.fresh(bound), bytes(offset, length));
+        return when(session.syncIfStale(bound), bytes(offset, length));
     }
 
     // Volatile
 
-    /**
-     * Reads the current value: linearizable, except for bytes that the session itself has written and not released, which it
-     * sees as it wrote them.
-     */
+    /** Reads a number linearizably. The session also sees its own unreleased writes. */
     public <T> CompletableFuture<T> getVolatile(NumberType<T> type, long offset) {
-        return when(session.latest(), number(type, offset));
+        return when(session.sync(), number(type, offset));
     }
 
-    /** The same for bytes, as a whole; at most {@link #RANGE_BYTES}. */
+    /** Reads up to {@link #MAX_READ_BYTES} bytes linearizably and atomically. The session also sees its own unreleased writes. */
     public CompletableFuture<byte[]> getVolatile(long offset, int length) {
-        return when(session.latest(), bytes(offset, length));
+        return when(session.sync(), bytes(offset, length));
     }
 
-    /** Writes as {@link #setRelease(Type, long, Object)} does. Once it completes, every volatile read anywhere sees it. */
+    /** Writes as {@link #setRelease(NumberType, long, Object)} does. Once it completes, every volatile read anywhere sees it. */
     public <T> CompletableFuture<Long> setVolatile(NumberType<T> type, long offset, T value) {
         return setRelease(type, offset, value);
     }
 
-    /** The same for bytes. */
+    /** Writes as {@link #setRelease(long, byte[])} does. Once it completes, every volatile read anywhere sees it. */
     public CompletableFuture<Long> setVolatile(long offset, byte[] bytes) {
         return setRelease(offset, bytes);
     }
 
     // Atomic. All publish what the session has written, before the operation and in the same entry.
 
-    /** Sets the value if the current one is the expected one, bit for bit. Returns whether it was. */
+    /** Sets the value if the current one is the expected one, bit for bit. Returns whether the value was set. */
     public <T> CompletableFuture<Boolean> compareAndSet(NumberType<T> type, long offset, T expected, T value) {
         long wanted = type.bits(expected);
         return exchangeIf(type, offset, new long[] {wanted, type.bits(value)}, bits -> bits == wanted);
@@ -222,22 +219,22 @@ public final class Region {
         return update(AtomicOperation.Kind.EXCHANGE, type, offset, value);
     }
 
-    /** Adds. Returns the previous value. */
+    /** Adds to the value atomically. Returns the previous value. */
     public <T> CompletableFuture<T> getAndAdd(NumberType<T> type, long offset, T delta) {
         return update(AtomicOperation.Kind.ADD, type, offset, delta);
     }
 
-    /** Sets bits. Returns the previous value. */
+    /** Applies a bitwise OR atomically. Returns the previous value. */
     public <T> CompletableFuture<T> getAndBitwiseOr(NumberType<T> type, long offset, T bits) {
         return update(AtomicOperation.Kind.OR, type, offset, bits);
     }
 
-    /** Clears the bits that are not given. Returns the previous value. */
+    /** Applies a bitwise AND atomically. Returns the previous value. */
     public <T> CompletableFuture<T> getAndBitwiseAnd(NumberType<T> type, long offset, T bits) {
         return update(AtomicOperation.Kind.AND, type, offset, bits);
     }
 
-    /** Flips bits. Returns the previous value. */
+    /** Applies a bitwise XOR atomically. Returns the previous value. */
     public <T> CompletableFuture<T> getAndBitwiseXor(NumberType<T> type, long offset, T bits) {
         return update(AtomicOperation.Kind.XOR, type, offset, bits);
     }
@@ -283,12 +280,12 @@ public final class Region {
     }
 
     private long get(long offset, int width) {
-        RegionView here = area;
+        RegionView here = view;
         int shift = (int) (offset & 7) * 8;
         if (shift + 8 * width <= Long.SIZE && offset >= 0 && offset <= here.sizeBytes() - width && session.isClean()) {
             long stamp = here.stamp();
             long value = here.word(offset >>> 3) >>> shift;
-            if (here.isStill(stamp)) {
+            if (here.validate(stamp)) {
                 return value;
             }
         }
@@ -312,10 +309,10 @@ public final class Region {
 
     /** The region's bytes, after a check that the range is in the region. */
     private RegionView at(long offset, long length) {
-        if (area.stamp() == RegionView.ENDED) {
-            area = session.backend().regionView(name).orElseThrow(() -> StableReader.missing(name));
+        if (view.stamp() == RegionView.ENDED) {
+            view = session.backend().regionView(name).orElseThrow(() -> StableReader.missing(name));
         }
-        return checked(area, offset, length);
+        return checked(view, offset, length);
     }
 
     private RegionView checked(RegionView here, long offset, long length) {
@@ -327,22 +324,22 @@ public final class Region {
     }
 
     private static void checkLength(int length) {
-        if (length < 0 || length > RANGE_BYTES) {
+        if (length < 0 || length > MAX_READ_BYTES) {
             throw new IllegalArgumentException(
-                    length + " bytes at once: read 0 to " + RANGE_BYTES + ", and more in parts");
+                    length + " bytes at once: read 0 to " + MAX_READ_BYTES + ", and more in parts");
         }
     }
 
     private static <T> DeferredRead<T> number(NumberType<T> type, long offset) {
         int width = type.width();
         return new DeferredRead<>(
-                offset, width, (area, own) -> type.value(StableReader.number(area, own, offset, width)));
+                offset, width, (view, own) -> type.value(StableReader.number(view, own, offset, width)));
     }
 
     private static DeferredRead<byte[]> bytes(long offset, int length) {
         checkLength(length);
         return new DeferredRead<>(
-                offset, length, (area, own) -> StableReader.bytes(area, own, offset, new byte[length]));
+                offset, length, (view, own) -> StableReader.bytes(view, own, offset, new byte[length]));
     }
 
     /** Reads later, on another thread, with everything that the session has written until now. */
@@ -360,7 +357,7 @@ public final class Region {
         } catch (ConsortException e) {
             // The region may exist when the read runs. It may be the one that was here last, with the session's writes
             // to it.
-            return now.isEmpty() ? new StoreBuffer() : now.part(area.id(), read.offset(), read.length());
+            return now.isEmpty() ? new StoreBuffer() : now.part(view.id(), read.offset(), read.length());
         }
     }
 }

@@ -6,10 +6,10 @@ package org.consort.memory;
  * @param name the region's name
  * @param index the index of the entry that created it
  * @param sizeBytes its size
- * @param takenBytes the memory allocated for it at this member; none is allocated for parts that were never written
+ * @param allocatedBytes the memory allocated for it at this member; none is allocated for parts that were never written
  */
-public record RegionInfo(String name, long index, long sizeBytes, long takenBytes) {
+public record RegionInfo(String name, long index, long sizeBytes, long allocatedBytes) {
 
     /** The largest size: 64 GiB. */
-    public static final long SIZE_LIMIT = 1L << 36;
+    public static final long MAX_SIZE_BYTES = 1L << 36;
 }

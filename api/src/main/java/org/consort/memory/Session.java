@@ -18,14 +18,14 @@ import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.ReleasedWrites;
 
 /**
- * One thread's access to the memory. It owns the <em>write set</em>: everything that the thread has written and not
- * released. Two sessions of one node have two write sets, and see each other's writes like two members, after releases. For
- * one thread at a time; its futures complete on the callback thread.
+ * One thread's access to the shared memory. A session owns a <em>write set</em>: the writes that it has not released yet. Other sessions,
+ * even on the same node, see these writes only after a release. Use a session from one thread at a time. Its futures complete on the
+ * callback thread.
  *
- * <p>The write set belongs to the session alone. It survives views, rejoins and updates of the model's bundle, and ends with
- * the process; nothing in it was promised to anybody. A release has three outcomes. Done: every member has it, as one
- * entry. Rejected or not executed: no member has it, and it stays in the write set, for another attempt or for {@link #discard}.
- * Unknown: it is no longer in the write set; read to find out whether it was applied.
+ * <p>The write set survives view changes, rejoins and updates of the model's bundle, but is lost when the process ends. If a release
+ * succeeds, every member gets its writes as one entry. If it is rejected or not executed, the writes stay in the write set, to be released
+ * again or {@linkplain #discard discarded}. If its outcome is unknown, they leave the write set; read the bytes to find out whether they
+ * were applied.
  *
  * <p>The log has the requests of a session in the order in which the session made them. You do not have to wait between
  * requests for that. An acquire or a volatile read waits for the outcomes of all earlier requests of the session.
@@ -33,10 +33,10 @@ import org.consort.spi.memory.ReleasedWrites;
 public final class Session {
 
     /**
-     * Maximum number of bytes that a session has written and not released, or whose release is not decided yet, with 12
-     * bytes for each run of consecutive bytes.
+     * The maximum size of a session's unreleased writes and pending releases, in bytes. Each run of consecutive bytes counts 12 bytes
+     * extra.
      */
-    public static final int WRITE_SET_BYTES = 4 << 20;
+    public static final int MAX_WRITE_SET_BYTES = 4 << 20;
 
     private static final Pattern BARRIER_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -94,21 +94,21 @@ public final class Session {
                         : Outcome.of(publish(Optional.empty(), nothing -> 0L)).thenApply(Session::index));
     }
 
-    /** Completes when all earlier requests of this session are decided. Later reads are not older than that. */
+    /** Completes when all earlier requests of this session have completed. Later reads are not older than that. */
     public CompletableFuture<Receipt> acquire() {
         return ValueFuture.of(ordered().thenApply(decided -> here(memory.position())));
     }
 
     /**
-     * Completes when this member has everything that was acknowledged or read anywhere before the call, and all earlier
-     * requests of this session are decided.
+     * Completes when this member has everything that was acknowledged or read anywhere before the call, and all earlier requests of this
+     * session have completed.
      */
-    public CompletableFuture<Receipt> latest() {
+    public CompletableFuture<Receipt> sync() {
         long nanos = nanoTime.getAsLong();
         CompletableFuture<?> ordered = ordered();
         CompletableFuture<Outcome<Receipt>> latest = ordered.isDone()
-                ? Outcome.of(memory.latest())
-                : ordered.thenCompose(decided -> Outcome.of(memory.latest()));
+                ? Outcome.of(memory.sync())
+                : ordered.thenCompose(decided -> Outcome.of(memory.sync()));
         return ValueFuture.of(latest.thenApply(reply -> {
             if (reply instanceof Outcome.Done<Receipt> done) {
                 confirm(new Confirmed(true, done.receipt().index(), nanos));
@@ -117,10 +117,10 @@ public final class Session {
         }));
     }
 
-    /** Completes when this member's data is fresh enough: at once, if it already is. */
-    public CompletableFuture<Receipt> fresh(StalenessBound bound) {
+    /** Like {@link #sync}, but completes immediately if this member's replica already meets the bound. */
+    public CompletableFuture<Receipt> syncIfStale(StalenessBound bound) {
         Receipt position = memory.position();
-        return isMet(bound, position) ? ValueFuture.of(CompletableFuture.completedFuture(here(position))) : latest();
+        return isMet(bound, position) ? ValueFuture.of(CompletableFuture.completedFuture(here(position))) : sync();
     }
 
     /**
@@ -130,9 +130,9 @@ public final class Session {
      * @throws IllegalArgumentException if the name or the number of parties is invalid; then nothing is released
      */
     public CompletableFuture<BarrierResult> awaitBarrier(String name, int parties) {
-        if (!BARRIER_NAME.matcher(name).matches() || parties < 1 || parties > BarrierResult.PARTIES) {
+        if (!BARRIER_NAME.matcher(name).matches() || parties < 1 || parties > BarrierResult.MAX_PARTIES) {
             throw new IllegalArgumentException("barrier '" + name + "' of " + parties + " parties: use 1 to "
-                    + BarrierResult.PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
+                    + BarrierResult.MAX_PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
         }
         // This call may come from a stage that runs before the one that passes the cancellation on.
         arrivals.forEach((passed, arrival) -> {
@@ -210,9 +210,9 @@ public final class Session {
 
     void checkRoom(long bytes) {
         long more = bytes + DirtyLine.RUN_BYTES * (bytes / DirtyLine.BYTES + 2);
-        if (own.cost() + more > WRITE_SET_BYTES) {
+        if (own.cost() + more > MAX_WRITE_SET_BYTES) {
             own.absorb();
-            if (own.cost() + more > WRITE_SET_BYTES) {
+            if (own.cost() + more > MAX_WRITE_SET_BYTES) {
                 throw new RejectedException(
                         MemoryError.LIMIT,
                         "the session has written " + own.cost()
@@ -226,21 +226,21 @@ public final class Session {
     /** Publishes the write set, with an atomic operation after it. */
     <T> CompletableFuture<T> publish(Optional<AtomicOperation> atomic, Function<Long, T> value) {
         absorb();
-        PendingRelease publication = own.publish(atomic);
+        PendingRelease pending = own.publish(atomic);
         clean = false;
         CompletableFuture<Outcome<Long>> reply;
         try {
-            reply = Outcome.of(backend.publish(publication));
+            reply = Outcome.of(backend.publish(pending));
         } catch (RuntimeException e) {
-            publication.settle(ReleasedWrites.Fate.RETURNED);
+            pending.settle(ReleasedWrites.Fate.RETURNED);
             throw e;
         }
         replies.removeIf(CompletableFuture::isDone);
         if (!reply.isDone()) {
             replies.add(reply);
-        } else if (publication.fate() == ReleasedWrites.Fate.OPEN) {
+        } else if (pending.fate() == ReleasedWrites.Fate.OPEN) {
             // Rejected before it was submitted, for example while the model's bundle is being updated.
-            publication.settle(ReleasedWrites.Fate.RETURNED);
+            pending.settle(ReleasedWrites.Fate.RETURNED);
         }
         return ValueFuture.of(reply.thenApply(told -> told.map(value)));
     }

@@ -14,14 +14,14 @@ final class StableReader {
     private StableReader() {}
 
     /** A number of a replica, with what the session has written over it. Any thread, if the writes do not change. */
-    static long number(RegionView area, StoreBuffer own, long offset, int width) {
+    static long number(RegionView view, StoreBuffer own, long offset, int width) {
         for (int tries = 0; ; tries++) {
-            long stamp = area.stamp();
+            long stamp = view.stamp();
             if (stamp == RegionView.ENDED) {
                 throw ENDED;
             }
-            long bits = own.over(area.id(), offset, width, bits(area, offset, width));
-            if (area.isStill(stamp)) {
+            long bits = own.over(view.id(), offset, width, bits(view, offset, width));
+            if (view.validate(stamp)) {
                 return bits;
             }
             pause(tries);
@@ -29,15 +29,15 @@ final class StableReader {
     }
 
     /** Bytes of a replica, with what the session has written over them. */
-    static byte[] bytes(RegionView area, StoreBuffer own, long offset, byte[] into) {
+    static byte[] bytes(RegionView view, StoreBuffer own, long offset, byte[] into) {
         for (int tries = 0; ; tries++) {
-            long stamp = area.stamp();
+            long stamp = view.stamp();
             if (stamp == RegionView.ENDED) {
                 throw ENDED;
             }
-            copy(area, offset, into);
-            own.over(area.id(), offset, into);
-            if (area.isStill(stamp)) {
+            copy(view, offset, into);
+            own.over(view.id(), offset, into);
+            if (view.validate(stamp)) {
                 return into;
             }
             pause(tries);
@@ -45,21 +45,21 @@ final class StableReader {
     }
 
     /** Bits of a number that may lie in two words. */
-    private static long bits(RegionView area, long offset, int width) {
+    private static long bits(RegionView view, long offset, int width) {
         int shift = (int) (offset & 7) * 8;
-        long bits = area.word(offset >>> 3) >>> shift;
+        long bits = view.word(offset >>> 3) >>> shift;
         if (shift + 8 * width > Long.SIZE) {
-            bits |= area.word((offset >>> 3) + 1) << (Long.SIZE - shift);
+            bits |= view.word((offset >>> 3) + 1) << (Long.SIZE - shift);
         }
         return bits & -1L >>> (Long.SIZE - 8 * width);
     }
 
-    private static void copy(RegionView area, long offset, byte[] into) {
+    private static void copy(RegionView view, long offset, byte[] into) {
         long word = 0;
         for (int i = 0; i < into.length; i++) {
             long at = offset + i;
             if (i == 0 || (at & 7) == 0) {
-                word = area.word(at >>> 3) >>> (at & 7) * 8;
+                word = view.word(at >>> 3) >>> (at & 7) * 8;
             }
             into[i] = (byte) word;
             word >>>= 8;
@@ -86,7 +86,7 @@ final class StableReader {
         }
     }
 
-    /** The area is no longer valid: get the region's current one. */
+    /** The view is no longer valid: get the region's current one. */
     static final class Ended extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,7 @@ import org.consort.Receipt;
 public sealed interface StalenessBound {
 
     /** Maximum age: one day. */
-    Duration LONGEST = Duration.ofDays(1);
+    Duration MAX_AGE = Duration.ofDays(1);
 
     /** Requires the replica to contain an entry, for example one whose receipt came from another member. */
     record Seen(Receipt receipt) implements StalenessBound {}
@@ -24,11 +24,11 @@ public sealed interface StalenessBound {
         /**
          * Checks the bounds.
          *
-         * @throws IllegalArgumentException if it is negative, or longer than {@link #LONGEST}
+         * @throws IllegalArgumentException if it is negative, or longer than {@link #MAX_AGE}
          */
         public Age {
-            if (age.isNegative() || age.compareTo(LONGEST) > 0) {
-                throw new IllegalArgumentException("an age of " + age + ": use 0 to " + LONGEST);
+            if (age.isNegative() || age.compareTo(MAX_AGE) > 0) {
+                throw new IllegalArgumentException("an age of " + age + ": use 0 to " + MAX_AGE);
             }
         }
     }
@@ -60,7 +60,7 @@ public sealed interface StalenessBound {
     /**
      * Requires the replica to be no older than this.
      *
-     * @throws IllegalArgumentException if it is negative, or longer than {@link #LONGEST}
+     * @throws IllegalArgumentException if it is negative, or longer than {@link #MAX_AGE}
      */
     static StalenessBound within(Duration age) {
         return new Age(age);

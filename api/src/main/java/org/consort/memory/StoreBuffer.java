@@ -50,11 +50,11 @@ final class StoreBuffer {
 
     /** Publishes all writes that wait. */
     PendingRelease publish(Optional<AtomicOperation> atomic) {
-        PendingRelease publication = new PendingRelease(waiting, atomic);
+        PendingRelease pending = new PendingRelease(waiting, atomic);
         underWayCost += waiting.cost();
         waiting = new WriteSet();
-        underWay.addLast(publication);
-        return publication;
+        underWay.addLast(pending);
+        return pending;
     }
 
     /** Processes publications that are settled. Writes that were returned wait again, except for bytes that were overwritten since. */
@@ -83,12 +83,12 @@ final class StoreBuffer {
         long own = decided;
         long bits = waiting.bits(region, offset, width);
         for (Iterator<PendingRelease> newest = underWay.descendingIterator(); newest.hasNext(); ) {
-            PendingRelease publication = newest.next();
-            long more = publication.writes().mask(region, offset, width) & ~decided;
+            PendingRelease pending = newest.next();
+            long more = pending.writes().mask(region, offset, width) & ~decided;
             decided |= more;
-            if (isOwn(publication)) {
+            if (isOwn(pending)) {
                 own |= more;
-                bits |= publication.writes().bits(region, offset, width) & more;
+                bits |= pending.writes().bits(region, offset, width) & more;
             }
         }
         return replica & ~own | bits;
@@ -99,16 +99,16 @@ final class StoreBuffer {
         boolean[] decided = new boolean[replica.length];
         waiting.over(region, offset, replica, decided);
         for (Iterator<PendingRelease> newest = underWay.descendingIterator(); newest.hasNext(); ) {
-            PendingRelease publication = newest.next();
-            if (isOwn(publication)) {
-                publication.writes().over(region, offset, replica, decided);
+            PendingRelease pending = newest.next();
+            if (isOwn(pending)) {
+                pending.writes().over(region, offset, replica, decided);
             } else {
-                publication.writes().decide(region, offset, decided);
+                pending.writes().decide(region, offset, decided);
             }
         }
     }
 
-    private static boolean isOwn(PendingRelease publication) {
-        return publication.fate() == ReleasedWrites.Fate.OPEN || publication.fate() == ReleasedWrites.Fate.RETURNED;
+    private static boolean isOwn(PendingRelease pending) {
+        return pending.fate() == ReleasedWrites.Fate.OPEN || pending.fate() == ReleasedWrites.Fate.RETURNED;
     }
 }

@@ -2,7 +2,7 @@ package org.consort.memory;
 
 import org.consort.spi.memory.RegionView;
 
-/** Placeholder for the area of a region that was not looked up yet. */
+/** Placeholder for the view of a region that was not looked up yet. */
 final class UnresolvedRegion implements RegionView {
 
     @Override
@@ -26,7 +26,7 @@ final class UnresolvedRegion implements RegionView {
     }
 
     @Override
-    public boolean isStill(long stamp) {
+    public boolean validate(long stamp) {
         return false;
     }
 }

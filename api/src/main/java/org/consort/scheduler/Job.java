@@ -9,24 +9,24 @@ import org.consort.MemberId;
  * A job and its state in the group.
  *
  * @param spec the job as it was submitted
- * @param place its position in the queue: the index of its entry in the log. It also distinguishes the job from a later one with the same
+ * @param index its position in the queue: the index of its entry in the log. It also distinguishes the job from a later one with the same
  *     id
  * @param state its state
  * @param attempt the last attempt; empty if it was never started
  * @param submitted time of the submission, by the clock of the member that accepted it
  * @param ended time when it finished, by the clock of the member that recorded it; empty until then
  * @param exitCode exit code of its command; empty if the command was killed or has not ended
- * @param why why it is in this state, as a message for operators; may be empty
+ * @param detail why it is in this state, as a message for operators; may be empty
  */
 public record Job(
         JobSpec spec,
-        long place,
+        long index,
         State state,
         Optional<Attempt> attempt,
         Instant submitted,
         Optional<Instant> ended,
         OptionalInt exitCode,
-        String why) {
+        String detail) {
 
     /** The state of a job. */
     public enum State {

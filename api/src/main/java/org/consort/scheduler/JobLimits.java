@@ -9,18 +9,18 @@ import java.util.Optional;
  * @param time maximum time from start to end; after that, all processes of the job are killed, and it has failed
  * @param cpu processor time of each of its processes, in whole seconds ({@code ulimit -t})
  * @param memoryBytes address space of each of its processes ({@code ulimit -v}); 0 for no limit
- * @param outputBytes how much of its output is kept: the last bytes, up to {@link #OUTPUT_MOST}
+ * @param outputBytes how much of its output is kept: the last bytes, up to {@link #MAX_OUTPUT_BYTES}
  */
 public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long memoryBytes, int outputBytes) {
 
     /** How much output is kept by default: 64 KiB. */
-    public static final int OUTPUT_BYTES = 64 << 10;
+    public static final int DEFAULT_OUTPUT_BYTES = 64 << 10;
 
     /** The most output that can be kept: 512 KiB. */
-    public static final int OUTPUT_MOST = 512 << 10;
+    public static final int MAX_OUTPUT_BYTES = 512 << 10;
 
     /** No limits, except the default limit on the output. */
-    public static final JobLimits NONE = new JobLimits(Optional.empty(), Optional.empty(), 0, OUTPUT_BYTES);
+    public static final JobLimits NONE = new JobLimits(Optional.empty(), Optional.empty(), 0, DEFAULT_OUTPUT_BYTES);
 
     /**
      * Checks the ranges.
@@ -32,8 +32,8 @@ public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long me
         cpu.ifPresent(limit -> check(limit.toSeconds() >= 1, "a CPU limit of " + limit + ": use 1 s at least"));
         check(memoryBytes >= 0, "a memory limit of " + memoryBytes + " bytes: use 0 for none");
         check(
-                outputBytes >= 0 && outputBytes <= OUTPUT_MOST,
-                outputBytes + " bytes of output: 0 to " + OUTPUT_MOST + " can be kept");
+                outputBytes >= 0 && outputBytes <= MAX_OUTPUT_BYTES,
+                outputBytes + " bytes of output: 0 to " + MAX_OUTPUT_BYTES + " can be kept");
     }
 
     /** Returns a copy with a time limit. */

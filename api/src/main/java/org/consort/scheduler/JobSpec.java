@@ -34,10 +34,10 @@ public record JobSpec(
         int attempts) {
 
     /** Maximum length of command, directory and environment together, in characters. */
-    public static final int LIMIT = 16 << 10;
+    public static final int MAX_COMMAND_LENGTH = 16 << 10;
 
     /** Maximum number of jobs in {@code after}, and of attempts. */
-    public static final int MOST = 100;
+    public static final int MAX_COUNT = 100;
 
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -54,8 +54,10 @@ public record JobSpec(
                 ID.matcher(id).matches(),
                 "'" + id + "' is not a valid job id: use 1 to 64 of letters, digits, '.', '_', '-'");
         check(!command.isEmpty() && !command.get(0).isEmpty(), "job '" + id + "' has no command");
-        check(after.size() <= MOST, "job '" + id + "' comes after " + after.size() + " jobs: " + MOST + " at most");
-        check(attempts >= 1 && attempts <= MOST, attempts + " attempts: use 1 to " + MOST);
+        check(
+                after.size() <= MAX_COUNT,
+                "job '" + id + "' comes after " + after.size() + " jobs: " + MAX_COUNT + " at most");
+        check(attempts >= 1 && attempts <= MAX_COUNT, attempts + " attempts: use 1 to " + MAX_COUNT);
         List<String> texts = new ArrayList<>(command);
         directory.ifPresent(texts::add);
         environment.forEach((name, value) -> {
@@ -67,7 +69,9 @@ public record JobSpec(
         });
         check(texts.stream().noneMatch(text -> text.indexOf('\0') >= 0), "job '" + id + "' has a zero byte in it");
         int length = texts.stream().mapToInt(String::length).sum();
-        check(length <= LIMIT, "job '" + id + "' has " + length + " characters: " + LIMIT + " at most; use a script");
+        check(
+                length <= MAX_COMMAND_LENGTH,
+                "job '" + id + "' has " + length + " characters: " + MAX_COMMAND_LENGTH + " at most; use a script");
     }
 
     /** A job that runs a program once, at any member, with a random id. */

@@ -9,9 +9,9 @@ import org.consort.RejectedException;
 /**
  * Runs commands at the members of a group, and keeps their results for as long as the group exists.
  *
- * <p>An OSGi service with the property {@code consort.group}, at each node that has a configuration {@code org.consort.scheduler-NAME.cfg}. All
- * members give the same answers. No method blocks. A future that fails does so with a {@link ConsortException}, which says whether anything was
- * done. A {@link RejectedException} has a {@link SchedulerError}.
+ * <p>The scheduler is an OSGi service with the property {@code consort.group}, on each node that has a configuration
+ * {@code org.consort.scheduler-NAME.cfg}. All members give the same answers. No method blocks. A future that fails does so with a
+ * {@link ConsortException}, which says whether anything was done. A {@link RejectedException} has a {@link SchedulerError}.
  */
 public interface Scheduler {
 
@@ -30,10 +30,10 @@ public interface Scheduler {
     /** Completes when the job has finished. */
     CompletableFuture<Job> finished(String id);
 
-    /** A job, with everything that was acknowledged to anybody before this call; empty if there is none of this id, or it was removed. */
+    /** Reads a job linearizably. The result is empty if there is no job with this id, or if it was removed. */
     CompletableFuture<Optional<Job>> job(String id);
 
-    /** All jobs in the order of their submission, with everything that was acknowledged to anybody before this call. */
+    /** Reads all jobs linearizably, in the order of their submission. */
     CompletableFuture<List<Job>> jobs();
 
     /** The last output of a finished job, or of a job that runs at this member. Empty if there is none. */

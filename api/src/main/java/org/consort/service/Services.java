@@ -13,22 +13,23 @@ import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceInvoker;
 
 /**
- * Makes plain objects highly available. Each member that replicates a service has an object of it, and every call is an entry of the group's log.
+ * Makes plain objects highly available. Each replica of a service is an object at one member, and every call is an entry of the group's
+ * log.
  *
  * <pre>{@code
  * group.joined().join();
- * Services services = group.abstraction(Services.class);
+ * Services services = group.get(Services.class);
  * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each member that replicates it
  * Counter counter = services.proxy(Counter.class, "counter");                  // at any member
  * counter.add(5);
  * }</pre>
  *
- * <p>Get it with {@code group.abstraction(Services.class)}, or as an OSGi service with the property {@code consort.group}. The object and its proxies
- * remain valid for as long as the node takes part in the group.
+ * <p>Get it with {@code group.get(Services.class)}, or as an OSGi service with the property {@code consort.group}. The object and its
+ * proxies remain valid for as long as the node takes part in the group.
  *
- * <p>A call returns a result, or throws one of these: an exception of the service itself; {@link NotExecutedException} if it was not executed;
- * {@link OutcomeUnknownException} if it may have been. Names of services have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for other names, methods
- * throw {@link IllegalArgumentException}.
+ * <p>A call returns a result, or throws one of these: an exception of the service itself; {@link NotExecutedException} if it was not
+ * executed; {@link OutcomeUnknownException} if it may have been. Names of services have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for
+ * other names, methods throw {@link IllegalArgumentException}.
  */
 public interface Services {
 
@@ -36,41 +37,41 @@ public interface Services {
     Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * Starts to configure an object of this node that is to replicate a service. Nothing happens before the builder's last call, which names the
-     * algorithm.
+     * Returns a builder that registers an object as this node's replica of a service. Nothing is registered until the builder's last call,
+     * which selects the algorithm.
      */
     default <T> ServiceBuilder<T> replicate(Class<T> type, String name, T object) {
         return new ServiceBuilder<>(this, type, name, object);
     }
 
     /**
-     * Registers an object of this node that is to replicate a service. It serves from the moment that it has the service's state until the registration
-     * is closed. If no other member's object serves, calls from this node wait until this one does. {@link #replicate} is more convenient.
+     * Registers an object as this node's replica of a service. It starts serving when it has the service's state, and serves until the
+     * registration is closed. If no other member's object serves, calls from this node wait until this one does. {@link #replicate} is more
+     * convenient.
      *
      * @throws IllegalArgumentException if the interface has a type that can't be encoded, or the algorithm is not installed at this node
-     * @throws IllegalStateException if another object with the same name is registered at this node, or this one with other settings than its
-     *     {@linkplain ServiceSpec#properties properties}
+     * @throws IllegalStateException if another object with the same name is registered at this node, or this object is registered with
+     *     settings that differ in more than its {@linkplain ServiceSpec#properties properties}
      */
     Registration register(ServiceSpec<?> spec);
 
     /**
-     * Installs a replication algorithm at this node, in place of one of the same name if there is any. All members of a group must have the
+     * Installs a replication algorithm at this node, replacing any algorithm of the same name. All members of a group must have the
      * algorithms of its services.
      */
     Registration install(ReplicationAlgorithm algorithm);
 
-    /** Installs an encoding at this node, for callers of services that use it, in place of one of the same name if there is any. */
+    /** Installs an encoding at this node, for callers of services that use it. It replaces any encoding of the same name. */
     Registration install(ValueEncoding encoding);
 
     /**
-     * Completes when the object that is registered at this node serves for the first time, or exceptionally with the reason if the group refuses it, or
-     * this node leaves the group.
+     * Completes when this node's replica first starts serving. Fails if the group refuses the replica, or if this node leaves the group.
      */
     CompletableFuture<ServiceInfo> ready(String name);
 
     /**
      * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes exceptionally with
-     * {@link NotExecutedException} if a member still has an object of it.
+     * {@link NotExecutedException} if a member still has an object registered for it.
      */
     CompletableFuture<Void> remove(String name);
 
@@ -101,8 +102,8 @@ public interface Services {
     }
 
     /**
-     * Notifies the listener of the services that this member knows: as soon as it is in the group and can call them, and whenever they or their
-     * replicas change. Changes in quick succession are reported once. On the group's callback thread.
+     * Passes the known services to the listener, first when this member can call them, and then whenever they or their replicas change.
+     * Changes in quick succession are reported once. The listener is called on the group's callback thread.
      */
     Registration watch(Consumer<Map<String, ServiceInfo>> listener);
 

@@ -16,7 +16,7 @@ public class CallbackFuture<T> extends CompletableFuture<T> {
     /**
      * Creates an incomplete future.
      *
-     * @param beforeWaiting runs on each thread that is about to wait, and throws if that thread must not
+     * @param beforeWaiting runs on each thread that is about to wait, and throws if that thread must not wait
      */
     public CallbackFuture(Runnable beforeWaiting) {
         this.beforeWaiting = beforeWaiting;

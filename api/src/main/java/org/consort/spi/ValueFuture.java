@@ -8,11 +8,11 @@ import org.consort.Receipt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future that a model returns to its users. It is a view of the future of an {@link Outcome}: it completes with the result, or exceptionally with a
- * {@link ConsortException}.
+ * The future that a model returns to its users. It is a view of the future of an {@link Outcome}: it completes with the result, or
+ * exceptionally with a {@link ConsortException}.
  *
- * <p>A user who cancels or completes the view completes the future behind it. That one alone decides who was first, so a model always knows whether
- * the user has received a result, such as a lock.
+ * <p>A user who cancels or completes the view completes the future behind it. That future alone decides any race, so a model always knows
+ * whether the user has received a result, such as a lock.
  */
 public final class ValueFuture<T> extends CallbackFuture<T> {
 

@@ -70,6 +70,6 @@ class ConditionTest {
     }
 
     private boolean holds(String text) {
-        return Condition.parse(text).holds(member);
+        return Condition.parse(text).matches(member);
     }
 }

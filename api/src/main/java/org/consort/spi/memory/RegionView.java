@@ -7,7 +7,7 @@ package org.consort.spi.memory;
  * <pre>{@code
  * long stamp = view.stamp();
  * long word = view.word(0);
- * if (view.isStill(stamp)) { … }
+ * if (view.validate(stamp)) { … }
  * }</pre>
  *
  * <p>Applications use {@link org.consort.memory.Region} instead.
@@ -34,5 +34,5 @@ public interface RegionView {
     long word(long number);
 
     /** Ends a read. Returns true if the bytes that were read are consistent, and false if the read must be repeated. */
-    boolean isStill(long stamp);
+    boolean validate(long stamp);
 }

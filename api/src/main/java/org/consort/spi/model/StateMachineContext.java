@@ -67,8 +67,8 @@ public interface StateMachineContext {
     }
 
     /**
-     * A future for a user that {@link #complete} completes. If a callback waits for it, which would never end, that throws {@link IllegalStateException}, as
-     * with the futures that depend on it.
+     * Creates a future for a user, to be completed through {@link #complete}. It and its dependent futures throw
+     * {@link IllegalStateException} if a callback waits for them, because that would deadlock.
      */
     default <T> CompletableFuture<T> future() {
         return new CompletableFuture<>();
@@ -81,11 +81,11 @@ public interface StateMachineContext {
     void callAfter(long delayNanos, long token);
 
     /**
-     * Makes a member leave the group and rejoin under a new incarnation, with the group's state. A member may do this to itself at any time: it
-     * leaves at once, and waits longer each time before it rejoins. To remove another member, the machines of all members must call this at the same
-     * position of the log. That member leaves when it gets there, and is treated as failed if it does not.
+     * Makes a member leave the group and rejoin under a new incarnation, with the group's state. A member may do this to itself at any
+     * time: it leaves at once, and waits longer each time before it rejoins. To remove another member, the machines of all members must
+     * call this at the same position of the log. That member leaves when it gets there, and is treated as failed if it does not.
      *
-     * <p>The only member of a view stays, and {@link Group#stateDetail} says so, because no other member has the state.
+     * <p>The last member of a view is not ejected, because no other member has the state. {@link Group#stateDetail} reports this.
      *
      * @param why the reason, as a message for operators
      * @return false if this incarnation has ended

@@ -74,18 +74,18 @@ final class AgreementHandlers {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("name", info.name());
         facts.putAll(kindFacts(info.kind()));
-        info.standing().ifPresent(standing -> {
+        info.status().ifPresent(standing -> {
             facts.put("value", standing.value());
             facts.put("spread", standing.spread());
             facts.put("contributors", standing.contributors());
             facts.put("version", Long.toHexString(standing.version()));
         });
-        facts.put("settled", info.standing().filter(now -> now.isSettled()).isPresent());
-        info.standing().flatMap(now -> now.settled()).ifPresent(at -> facts.put("settledAt", GroupJson.receipt(at)));
+        facts.put("settled", info.status().filter(now -> now.isSettled()).isPresent());
+        info.status().flatMap(now -> now.settled()).ifPresent(at -> facts.put("settledAt", GroupJson.receipt(at)));
         info.frozen()
                 .ifPresent(frozen -> facts.put(
                         "frozen", Map.of("value", frozen.value(), "receipt", GroupJson.receipt(frozen.receipt()))));
-        facts.put("trouble", info.trouble());
+        facts.put("detail", info.detail());
         return facts;
     }
 

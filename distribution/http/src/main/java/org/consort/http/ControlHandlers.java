@@ -34,7 +34,7 @@ final class ControlHandlers {
                                 "members",
                                 "where",
                                 "rule",
-                                "limitMillis",
+                                "timeoutMillis",
                                 "ejectOnMismatch"));
     }
 
@@ -73,7 +73,7 @@ final class ControlHandlers {
                 ByteBuffer.wrap(fields.has("text") || fields.has("base64") ? fields.bytes() : new byte[0]),
                 target(fields),
                 rule(fields.textIf("rule").orElse("all")),
-                fields.millis("limitMillis").orElse(limit(request)),
+                fields.millis("timeoutMillis").orElse(limit(request)),
                 fields.flag("ejectOnMismatch")));
         Decision decision = Outcomes.done(
                         request, () -> request.model(Control.class).submit(change))

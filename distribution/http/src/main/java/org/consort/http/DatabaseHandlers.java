@@ -59,7 +59,7 @@ final class DatabaseHandlers {
 
     private static ApiResponse create(ApiRequest request) throws InterruptedException {
         protectJobs(request, request.variable("table"));
-        long quota = request.fields().numberIf("quotaBytes").orElse(TableInfo.QUOTA_BYTES);
+        long quota = request.fields().numberIf("quotaBytes").orElse(TableInfo.DEFAULT_QUOTA_BYTES);
         Database database = request.model(Database.class);
         return acked(Outcomes.done(request, () -> database.create(request.variable("table"), quota)));
     }

@@ -146,9 +146,9 @@ final class JobHandlers {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("id", job.id());
         facts.put("state", job.state());
-        facts.put("why", job.why());
+        facts.put("why", job.detail());
         facts.put("command", job.spec().command());
-        facts.put("place", job.place());
+        facts.put("place", job.index());
         facts.put("submitted", job.submitted());
         job.attempt().ifPresent(last -> {
             facts.put("member", last.member().name());

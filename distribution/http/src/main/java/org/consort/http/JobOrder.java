@@ -56,7 +56,7 @@ final class JobOrder {
                 fields.millis("timeMillis"),
                 cpu,
                 fields.numberIf("memoryBytes").orElse(0L),
-                small(fields, "outputBytes", JobLimits.OUTPUT_BYTES));
+                small(fields, "outputBytes", JobLimits.DEFAULT_OUTPUT_BYTES));
     }
 
     private static int small(JsonFields fields, String name, int otherwise) {

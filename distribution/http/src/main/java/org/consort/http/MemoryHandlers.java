@@ -58,7 +58,7 @@ final class MemoryHandlers {
         facts.put("name", info.name());
         facts.put("index", info.index());
         facts.put("sizeBytes", info.sizeBytes());
-        facts.put("takenBytes", info.takenBytes());
+        facts.put("allocatedBytes", info.allocatedBytes());
         return facts;
     }
 

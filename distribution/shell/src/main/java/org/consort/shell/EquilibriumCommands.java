@@ -89,9 +89,9 @@ public final class EquilibriumCommands {
 
     private static TextTable list(Collection<AgreementInfo> agreements) {
         TextTable table = new TextTable(
-                "agreement", "kind", "value", "spread", "contributors", "version", "settled", "frozen", "trouble");
+                "agreement", "kind", "value", "spread", "contributors", "version", "settled", "frozen", "detail");
         for (AgreementInfo info : agreements) {
-            Optional<? extends AgreementStatus<?>> now = info.standing();
+            Optional<? extends AgreementStatus<?>> now = info.status();
             table.row(
                     info.name(),
                     info.kind(),
@@ -103,7 +103,7 @@ public final class EquilibriumCommands {
                             .<Object>map(String::valueOf)
                             .orElse("no"),
                     info.frozen().<Object>map(FrozenValue::value).orElse("-"),
-                    info.trouble());
+                    info.detail());
         }
         return table;
     }

@@ -141,7 +141,7 @@ public final class JobCommands {
                     .row("why", why(job))
                     .row("command", String.join(" ", job.spec().command()))
                     .row("submitted", job.submitted())
-                    .row("place", job.place())
+                    .row("place", job.index())
                     .row(
                             "attempts",
                             JobCommands.attempts(job) + " of " + job.spec().attempts())
@@ -197,6 +197,6 @@ public final class JobCommands {
     }
 
     private static String why(Job job) {
-        return job.why().isEmpty() ? "-" : job.why();
+        return job.detail().isEmpty() ? "-" : job.detail();
     }
 }

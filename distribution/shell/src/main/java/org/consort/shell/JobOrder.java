@@ -37,12 +37,12 @@ record JobOrder(Arguments arguments) {
     }
 
     private JobLimits limits() {
-        int keptKib = arguments.number("--keep", JobLimits.OUTPUT_BYTES >> 10);
+        int keptKib = arguments.number("--keep", JobLimits.DEFAULT_OUTPUT_BYTES >> 10);
         return new JobLimits(
                 seconds("--time"),
                 seconds("--cpu"),
                 (long) arguments.number("--memory", 0) << 20,
-                Math.min(keptKib, JobLimits.OUTPUT_MOST) << 10);
+                Math.min(keptKib, JobLimits.MAX_OUTPUT_BYTES) << 10);
     }
 
     private Optional<Duration> seconds(String option) {

@@ -80,10 +80,10 @@ public final class MemoryCommands {
     }
 
     private static TextTable list(Memory memory) {
-        TextTable table = new TextTable("region", "index", "size", "taken");
+        TextTable table = new TextTable("region", "index", "size", "allocated");
         memory.regions()
                 .values()
-                .forEach(info -> table.row(info.name(), info.index(), info.sizeBytes(), info.takenBytes()));
+                .forEach(info -> table.row(info.name(), info.index(), info.sizeBytes(), info.allocatedBytes()));
         return table;
     }
 

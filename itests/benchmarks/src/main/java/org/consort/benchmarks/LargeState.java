@@ -64,7 +64,7 @@ interface LargeState {
 
         @Override
         public long size() {
-            memory.latest().join();
+            memory.sync().join();
             return Session.on(memory).region(NAME).sizeBytes() / MEBIBYTE;
         }
     }
@@ -79,7 +79,7 @@ interface LargeState {
 
         @Override
         public void fill() {
-            database.create(NAME, 2 * TableInfo.QUOTA_BYTES * Math.max(1, mebibytes / 1024))
+            database.create(NAME, 2 * TableInfo.DEFAULT_QUOTA_BYTES * Math.max(1, mebibytes / 1024))
                     .join();
             List<CompletableFuture<?>> underWay = new ArrayList<>();
             for (long piece = 0; piece < mebibytes; piece++) {

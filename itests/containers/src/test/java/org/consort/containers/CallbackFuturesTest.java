@@ -68,7 +68,7 @@ class CallbackFuturesTest {
                 session.region("r").getVolatile(NumberType.LONG, 0),
                 session.region("r").setRelease(NumberType.LONG, 0, 1L),
                 session.acquire(),
-                session.latest(),
+                session.sync(),
                 session.awaitBarrier("written", 1),
                 services.ready("s"),
                 services.remove("other"),

@@ -154,7 +154,7 @@ class FailedRequestsTest {
                 database.lock(LockRequest.exclusive("t", KEY)),
                 database.transact(reads -> 1),
                 group.get(Memory.class).create("r", 8),
-                session.latest(),
+                session.sync(),
                 session.awaitBarrier("b", 1),
                 session.region("r").getAcquire(NumberType.LONG, 0),
                 session.region("r").getAndAdd(NumberType.LONG, 0, 1L),
@@ -178,7 +178,7 @@ class FailedRequestsTest {
                 () -> region.getLong(0),
                 () -> region.setLong(0, 1),
                 () -> load.propose(1.0),
-                load::view,
+                load::status,
                 load::frozen,
                 group.get(Services.class).proxy(Runnable.class, "s")::run);
 

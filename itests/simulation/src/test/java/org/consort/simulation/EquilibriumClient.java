@@ -109,26 +109,26 @@ final class EquilibriumClient {
     }
 
     private void look(Agreements to) {
-        to.seen().view().ifPresent(now -> all.latticeAgreement.learned(name, now.value()));
-        to.middle().view().ifPresent(now -> all.approximateAgreement.held(name, now.value()));
+        to.seen().status().ifPresent(now -> all.latticeAgreement.learned(name, now.value()));
+        to.middle().status().ifPresent(now -> all.approximateAgreement.held(name, now.value()));
     }
 
     /** All faults are over: records the last values. */
     void end() {
         agreements.ifPresent(to -> {
             look(to);
-            to.middle().view().ifPresent(now -> all.approximateAgreement.ended(name, now.value()));
+            to.middle().status().ifPresent(now -> all.approximateAgreement.ended(name, now.value()));
         });
     }
 
     /** What is missing in the end, or counted wrongly. */
     Optional<String> wrongInTheEnd() {
         Optional<String> missing = agreements
-                .flatMap(to -> to.seen().view())
+                .flatMap(to -> to.seen().status())
                 .flatMap(now -> all.included.violation(name, now.value()))
                 .map(wrong -> "ProposalsIncluded: " + wrong);
         return missing.or(() -> agreements
-                .flatMap(to -> to.mean().view())
+                .flatMap(to -> to.mean().status())
                 .flatMap(now -> all.mean.violation(name, now.value()))
                 .map(wrong -> "ExactMean: " + wrong));
     }
@@ -140,7 +140,7 @@ final class EquilibriumClient {
     }
 
     private <T> Optional<String> unsettled(Agreement<T> agreement) {
-        Optional<AgreementStatus<T>> now = agreement.view();
+        Optional<AgreementStatus<T>> now = agreement.status();
         return now.filter(standing -> !standing.isSettled())
                 .map(standing -> agreement.name() + " at " + name + " ended as " + standing);
     }

@@ -60,7 +60,7 @@ record ChangeProposal(
     static ChangeProposal read(ByteReader in) {
         long token = in.getLong();
         int flags = in.getByte();
-        int limitMillis = in.getInt(1, (int) Change.LONGEST.toMillis());
+        int limitMillis = in.getInt(1, (int) Change.MAX_TIMEOUT.toMillis());
         String type = in.getText(NAME_BYTES);
         Set<String> resources = new LinkedHashSet<>(in.getList(RESOURCE_LIMIT, i -> i.getText(NAME_BYTES)));
         Target target = readTarget(in);

@@ -150,7 +150,7 @@ final class ControlApi implements Control {
                 token,
                 deterministic,
                 change.ejectOnMismatch(),
-                (int) change.limit().toMillis(),
+                (int) change.timeout().toMillis(),
                 scope,
                 change.target(),
                 change.rule(),

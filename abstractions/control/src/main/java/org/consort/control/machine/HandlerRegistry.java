@@ -150,7 +150,7 @@ final class HandlerRegistry {
         } else if (decision.committed()) {
             post(change.proposal().scope(), type, () -> handler.commit(execution, decision));
         } else if (change.preparer().equals(present)) {
-            post(change.proposal().scope(), type, () -> handler.rollBack(execution, decision));
+            post(change.proposal().scope(), type, () -> handler.rollback(execution, decision));
         }
     }
 

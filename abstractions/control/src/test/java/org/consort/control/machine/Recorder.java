@@ -74,7 +74,7 @@ final class Recorder implements ChangeHandler {
     }
 
     @Override
-    public void rollBack(ChangeExecution execution, Decision decision) {
+    public void rollback(ChangeExecution execution, Decision decision) {
         prepared.remove(execution.receipt().index());
         rolledBack.add(text(execution.argument()));
     }

@@ -62,7 +62,7 @@ final class DatabaseApi implements Database {
     }
 
     @Override
-    public CompletableFuture<Long> quota(String table, long quotaBytes) {
+    public CompletableFuture<Long> setQuota(String table, long quotaBytes) {
         return ValueFuture.of(write(RequestCodec.quota(Names.check("table name", table), checkedQuota(quotaBytes))));
     }
 
@@ -156,9 +156,9 @@ final class DatabaseApi implements Database {
 
     @Override
     public CompletableFuture<Long> renew(LockHandle grant, Duration lease) {
-        if (lease.compareTo(Duration.ofMillis(1)) < 0 || lease.compareTo(LockRequest.LONGEST) > 0) {
+        if (lease.compareTo(Duration.ofMillis(1)) < 0 || lease.compareTo(LockRequest.MAX_DURATION) > 0) {
             throw new IllegalArgumentException(
-                    "a lease of " + lease + ": use 1 ms to " + LockRequest.LONGEST.toDays() + " days");
+                    "a lease of " + lease + ": use 1 ms to " + LockRequest.MAX_DURATION.toDays() + " days");
         }
         return ValueFuture.of(write(RequestCodec.renew(grant, lease)));
     }
@@ -323,16 +323,16 @@ final class DatabaseApi implements Database {
     }
 
     private static byte[] checked(byte[] value) {
-        if (value.length > Transaction.VALUE_BYTES) {
-            throw new IllegalArgumentException("a value of " + value.length + " bytes: use " + Transaction.VALUE_BYTES
-                    + " at most, or several rows in one transaction");
+        if (value.length > Transaction.MAX_VALUE_BYTES) {
+            throw new IllegalArgumentException("a value of " + value.length + " bytes: use "
+                    + Transaction.MAX_VALUE_BYTES + " at most, or several rows in one transaction");
         }
         return value;
     }
 
     private static long checkedQuota(long bytes) {
-        if (bytes < 1 || bytes > TableInfo.QUOTA_LIMIT) {
-            throw new IllegalArgumentException("a quota of " + bytes + " bytes: use 1 to " + TableInfo.QUOTA_LIMIT);
+        if (bytes < 1 || bytes > TableInfo.MAX_QUOTA_BYTES) {
+            throw new IllegalArgumentException("a quota of " + bytes + " bytes: use 1 to " + TableInfo.MAX_QUOTA_BYTES);
         }
         return bytes;
     }

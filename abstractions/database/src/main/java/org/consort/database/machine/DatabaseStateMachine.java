@@ -149,7 +149,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private ByteBuffer create(Entry entry, ByteReader in) {
         ByteBuffer name = Names.readView(in);
-        long quota = in.getLong(1, TableInfo.QUOTA_LIMIT);
+        long quota = in.getLong(1, TableInfo.MAX_QUOTA_BYTES);
         in.atEnd();
         String text = StandardCharsets.US_ASCII.decode(name.duplicate()).toString();
         if (!Names.isName(text)) {
@@ -170,7 +170,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private ByteBuffer quota(ByteReader in) {
         Table table = state.store().directory().find(Names.readView(in));
-        long quota = in.getLong(1, TableInfo.QUOTA_LIMIT);
+        long quota = in.getLong(1, TableInfo.MAX_QUOTA_BYTES);
         in.atEnd();
         table.quota = quota;
         return NOTHING;
@@ -207,7 +207,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         hold.purpose = LockHold.Purpose.of(in.getByte());
         hold.lease = lease == 0 ? 0 : Limits.ticks(lease);
         hold.deadline = timeout > 0 ? state.store().ticks() + Limits.ticks(timeout) : 0;
-        for (int left = in.getInt(1, LockRequest.SCOPES); left > 0; left--) {
+        for (int left = in.getInt(1, LockRequest.MAX_SCOPES); left > 0; left--) {
             hold.scopes().add(scope(hold, in));
         }
         in.atEnd();

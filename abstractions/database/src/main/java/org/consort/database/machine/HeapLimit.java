@@ -22,7 +22,7 @@ record HeapLimit(long bytes) {
     /** The same for a transaction. Rows of deleted ranges count as if they stayed. */
     boolean allows(RowStore store, List<TransactionStep> steps) {
         // A transaction has no more than this.
-        return store.heapBytes() + 2 * Transaction.BYTES <= bytes
+        return store.heapBytes() + 2 * Transaction.MAX_BYTES <= bytes
                 || allows(
                         store,
                         steps.stream().mapToLong(step -> growth(store, step)).sum());

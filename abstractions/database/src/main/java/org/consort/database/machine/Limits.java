@@ -28,13 +28,13 @@ final class Limits {
     static final int TICK_MILLIS = 100;
 
     /** Maximum duration that an entry may specify. */
-    static final long MILLIS = LockRequest.LONGEST.toMillis();
+    static final long MILLIS = LockRequest.MAX_DURATION.toMillis();
 
     /** Maximum length of a member's name in a snapshot. */
     static final int MEMBER_BYTES = 64;
 
     /** Maximum size of a value. */
-    static final int VALUE_BYTES = Transaction.VALUE_BYTES;
+    static final int VALUE_BYTES = Transaction.MAX_VALUE_BYTES;
 
     /** Memory that a row takes besides its key and its value. */
     static final int ROW_HEAP_BYTES = 140;

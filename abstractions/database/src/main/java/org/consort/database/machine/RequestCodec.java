@@ -116,8 +116,8 @@ final class RequestCodec {
                 new ByteWriter(64 + 64 * request.scopes().size()).putByte(LOCK).putLong(token);
         out.putLong(request.lease().map(Duration::toMillis).orElse(0L));
         out.putLong(request.timeout().map(Duration::toMillis).orElse(-1L));
-        out.putFlag(request.with().isPresent());
-        request.with().ifPresent(grant -> Fields.putGrant(out, grant));
+        out.putFlag(request.heldLock().isPresent());
+        request.heldLock().ifPresent(grant -> Fields.putGrant(out, grant));
         out.putByte(purpose.ordinal());
         out.putInt(request.scopes().size());
         request.scopes()
@@ -150,7 +150,7 @@ final class RequestCodec {
         } else if (step instanceof TransactionStep.DeleteRange s) {
             Fields.putRange(table(out, DELETE_RANGE, s.table()), s.range());
         } else if (step instanceof TransactionStep.Add s) {
-            row(out, ADD, s.table(), s.key()).putLong(s.delta()).putLong(s.least());
+            row(out, ADD, s.table(), s.key()).putLong(s.delta()).putLong(s.minimum());
         } else if (step instanceof TransactionStep.Get s) {
             row(out, GET, s.table(), s.key());
         }

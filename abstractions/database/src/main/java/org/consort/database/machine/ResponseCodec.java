@@ -59,7 +59,7 @@ final class ResponseCodec {
     }
 
     private static List<Optional<Row>> readRows(ByteReader in) {
-        int count = in.getInt(0, Transaction.STEPS);
+        int count = in.getInt(0, Transaction.MAX_STEPS);
         List<Optional<Row>> rows = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Key key = Key.of(Fields.key(in, 1));

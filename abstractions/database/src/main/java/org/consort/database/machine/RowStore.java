@@ -95,7 +95,7 @@ final class RowStore {
 
     /** The size of a row, as quotas count it. */
     static long bytes(byte[] key, byte[] value) {
-        return (long) key.length + value.length + TableInfo.ROW_BYTES;
+        return (long) key.length + value.length + TableInfo.ROW_OVERHEAD_BYTES;
     }
 
     /** Makes visible what an entry wrote, if it wrote anything. */

@@ -73,7 +73,7 @@ final class StateReader {
         in.check(
                 created <= revision
                         && quota >= 1
-                        && quota <= TableInfo.QUOTA_LIMIT
+                        && quota <= TableInfo.MAX_QUOTA_BYTES
                         && store.directory().get(name) == null,
                 "an invalid table");
         Table table = new Table(name, created, quota);
@@ -89,7 +89,7 @@ final class StateReader {
         if (head.getFlag()) {
             hold.granted(new Receipt(head.getLong(), head.getLong()));
         }
-        int claims = head.getInt(0, LockRequest.SCOPES);
+        int claims = head.getInt(0, LockRequest.MAX_SCOPES);
         in.check(claims > 0, "a lock without scopes");
         for (int left = claims; left > 0; left--) {
             Table table = tables.get(head.getLong());

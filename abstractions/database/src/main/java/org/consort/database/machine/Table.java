@@ -86,7 +86,7 @@ final class Table {
 
     /** The approximate memory that its rows take. */
     long heapBytes() {
-        return bytes + rows * (Limits.ROW_HEAP_BYTES - TableInfo.ROW_BYTES);
+        return bytes + rows * (Limits.ROW_HEAP_BYTES - TableInfo.ROW_OVERHEAD_BYTES);
     }
 
     TableInfo info() {

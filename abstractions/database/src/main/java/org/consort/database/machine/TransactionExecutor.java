@@ -59,7 +59,7 @@ final class TransactionExecutor {
      * @throws DeclinedException if one fails; then nothing has changed
      */
     List<Found> run(ByteReader in, boolean yields) {
-        for (int left = in.getInt(1, Transaction.STEPS); left > 0; left--) {
+        for (int left = in.getInt(1, Transaction.MAX_STEPS); left > 0; left--) {
             step(in);
         }
         in.atEnd();
@@ -146,10 +146,11 @@ final class TransactionExecutor {
         for (RowVersions versions : table.rows(from, to).values()) {
             if (versions.row() != null) {
                 rows.add(new RowKey(table, versions.key));
-                if (rows.size() > Transaction.RANGE_ROWS) {
+                if (rows.size() > Transaction.MAX_RANGE_ROWS) {
                     throw new DeclinedException(
                             DatabaseError.LIMIT,
-                            "the range has more than " + Transaction.RANGE_ROWS + " rows: delete them part by part");
+                            "the range has more than " + Transaction.MAX_RANGE_ROWS
+                                    + " rows: delete them part by part");
                 }
             }
         }
@@ -183,9 +184,10 @@ final class TransactionExecutor {
     private void tell(RowKey rowKey) {
         byte[] value = valueOf(rowKey);
         foundBytes += rowKey.key().length + (value == null ? 0 : value.length);
-        if (foundBytes > Transaction.BYTES) {
+        if (foundBytes > Transaction.MAX_BYTES) {
             throw new DeclinedException(
-                    DatabaseError.LIMIT, "it reads more than " + Transaction.BYTES + " bytes: read the rest by itself");
+                    DatabaseError.LIMIT,
+                    "it reads more than " + Transaction.MAX_BYTES + " bytes: read the rest by itself");
         }
         found.add(new Found(rowKey.key(), revisionOf(rowKey), value));
     }

@@ -91,12 +91,12 @@ final class TransactionRecorder implements TransactionContext {
         written.forEach((table, rows) -> rows.keySet().stream()
                 .filter(key -> !readRows.getOrDefault(table, Map.of()).containsKey(key))
                 .forEach(key -> all.add(exclusive(table, KeyRange.only(key)))));
-        return all.size() <= LockRequest.SCOPES
+        return all.size() <= LockRequest.MAX_SCOPES
                 ? all
                 : all.stream()
                         .map(LockRequest.Scope::table)
                         .distinct()
-                        .limit(LockRequest.SCOPES)
+                        .limit(LockRequest.MAX_SCOPES)
                         .map(table -> exclusive(table, KeyRange.all()))
                         .toList();
     }

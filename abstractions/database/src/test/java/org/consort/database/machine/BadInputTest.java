@@ -88,7 +88,7 @@ class BadInputTest {
     void a_body_that_writes_too_much_is_refused_with_the_bound_and_nothing_is_written() {
         var reply = cluster.settled(Outcome.of(database.transact(session -> {
             session.put("seats", KEY, new byte[1]);
-            session.put("seats", Key.of("l"), new byte[Transaction.VALUE_BYTES + 1]);
+            session.put("seats", Key.of("l"), new byte[Transaction.MAX_VALUE_BYTES + 1]);
             return 0;
         })));
         assertTrue(reply.toString().contains("use 1048576 at most"), reply.toString());

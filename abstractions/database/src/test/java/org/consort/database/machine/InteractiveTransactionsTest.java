@@ -158,7 +158,7 @@ class InteractiveTransactionsTest {
     void a_turn_for_too_many_rows_to_name_does_not_stop_writers_of_other_rows() {
         var large = Outcome.of(a.transact(session -> {
             session.get("t", X);
-            IntStream.range(0, LockRequest.SCOPES).forEach(i -> session.get("t", Key.of("row" + i)));
+            IntStream.range(0, LockRequest.MAX_SCOPES).forEach(i -> session.get("t", Key.of("row" + i)));
             if (++runs == 1) {
                 overwrite();
             } else {

@@ -127,7 +127,7 @@ class TablesTest {
 
     @Test
     void rows_that_a_node_has_no_memory_for_are_refused_and_others_can_be_changed_and_deleted() {
-        byte[] value = new byte[Transaction.VALUE_BYTES];
+        byte[] value = new byte[Transaction.MAX_VALUE_BYTES];
         cluster.settled(a.create("u"));
         int rows = (int) (Cluster.HEAP_BYTES / (value.length + Limits.ROW_HEAP_BYTES + Long.BYTES));
         for (long i = 0; i < rows; i++) {

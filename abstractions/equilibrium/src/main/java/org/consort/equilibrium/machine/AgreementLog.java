@@ -56,7 +56,7 @@ final class AgreementLog {
     void check(AgreementKind<?> expected) {
         if (!kind.equals(expected)) {
             throw new DeclinedException(
-                    AgreementError.KIND_DIFFERS,
+                    AgreementError.KIND_MISMATCH,
                     "agreement '" + name + "' is of kind " + kind + ", not " + expected
                             + ": use that, or another name");
         }

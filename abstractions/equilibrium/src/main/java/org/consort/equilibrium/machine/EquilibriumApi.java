@@ -124,7 +124,7 @@ final class EquilibriumApi implements Equilibrium {
 
     @Override
     @SuppressWarnings("unchecked")
-    public <T> Optional<AgreementStatus<T>> view(String name, AgreementKind<T> kind) {
+    public <T> Optional<AgreementStatus<T>> status(String name, AgreementKind<T> kind) {
         return agreementState(name, kind).standing().map(standing -> (AgreementStatus<T>) standing);
     }
 

@@ -108,7 +108,7 @@ final class LatticeElement extends HeldValue {
         return nodes.isEmpty() && greatest.isEmpty();
     }
 
-    /** The size that is limited by {@link org.consort.equilibrium.MaxMap#VALUE_BYTES}. */
+    /** The size that is limited by {@link org.consort.equilibrium.MaxMap#MAX_VALUE_BYTES}. */
     int sizeBytes() {
         int size = 0;
         for (String name : greatest.keySet()) {

@@ -141,10 +141,10 @@ final class LatticeExchange implements GossipExchange {
     @Override
     public void check(Object value) {
         int size = held.join(LatticeElement.of((Map<?, ?>) value, self.name())).sizeBytes();
-        if (size > MaxMap.VALUE_BYTES) {
+        if (size > MaxMap.MAX_VALUE_BYTES) {
             throw new DeclinedException(
                     AgreementError.TOO_LARGE,
-                    "with this, the value would have " + size + " bytes; the limit is " + MaxMap.VALUE_BYTES
+                    "with this, the value would have " + size + " bytes; the limit is " + MaxMap.MAX_VALUE_BYTES
                             + ": open another agreement, with what still counts");
         }
     }

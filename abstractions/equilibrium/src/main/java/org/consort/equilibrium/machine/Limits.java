@@ -15,7 +15,7 @@ final class Limits {
     static final int ROWS = 4096;
 
     /** Maximum size of a held value. A joined value can exceed the limit for proposals if that many members propose at once. */
-    static final int EVIDENCE_BYTES = 64 * MaxMap.VALUE_BYTES;
+    static final int EVIDENCE_BYTES = 64 * MaxMap.MAX_VALUE_BYTES;
 
     /** Maximum size of a log entry or a message: a held value and a header. */
     static final int ENTRY_BYTES = EVIDENCE_BYTES + 1024;

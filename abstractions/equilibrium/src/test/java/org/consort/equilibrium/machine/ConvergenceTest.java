@@ -32,7 +32,7 @@ class ConvergenceTest {
         }
         cluster.settle();
         for (Agreement<Map<String, Long>> each : all) {
-            AgreementStatus<Map<String, Long>> now = each.view().orElseThrow();
+            AgreementStatus<Map<String, Long>> now = each.status().orElseThrow();
             assertEquals(Map.of("n0", 1L, "n1", 1L, "n2", 1L, "n3", 1L, "top", 3L), now.value());
             assertEquals(List.of(0.0, 4, true), List.of(now.spread(), now.contributors(), now.isSettled()));
         }
@@ -46,9 +46,9 @@ class ConvergenceTest {
             all.get(i).propose(i * i * 1.0);
         }
         cluster.settle();
-        AgreementStatus<Double> now = all.get(0).view().orElseThrow();
+        AgreementStatus<Double> now = all.get(0).status().orElseThrow();
         assertTrue(now.isSettled() && now.spread() <= 0.001 && now.value() > 0 && now.value() < 16, now.toString());
-        all.forEach(each -> assertEquals(now, each.view().orElseThrow()));
+        all.forEach(each -> assertEquals(now, each.status().orElseThrow()));
     }
 
     @Test
@@ -60,7 +60,7 @@ class ConvergenceTest {
         }
         cluster.settle();
         all.forEach(each -> {
-            AgreementStatus<Double> now = each.view().orElseThrow();
+            AgreementStatus<Double> now = each.status().orElseThrow();
             assertEquals(0.15, now.value(), 1e-9);
             assertEquals(List.of(0.0, 4, true), List.of(now.spread(), now.contributors(), now.isSettled()));
         });
@@ -76,7 +76,7 @@ class ConvergenceTest {
         }
         cluster.settle();
         assertEquals(List.of(10L, 6L), List.of(cluster.said, cluster.ordered));
-        all.forEach(each -> each.propose(each.view().orElseThrow().value() + 0.0005));
+        all.forEach(each -> each.propose(each.status().orElseThrow().value() + 0.0005));
         cluster.settle();
         assertEquals(List.of(10L, 6L), List.of(cluster.said, cluster.ordered), "for proposals within ε");
     }
@@ -103,8 +103,8 @@ class ConvergenceTest {
         cluster.crash(0);
         cluster.crash(0);
         cluster.settle();
-        assertEquals(3.0, late.view().orElseThrow().value());
-        assertTrue(late.view().orElseThrow().isSettled());
+        assertEquals(3.0, late.status().orElseThrow().value());
+        assertTrue(late.status().orElseThrow().isSettled());
     }
 
     @Test
@@ -117,7 +117,7 @@ class ConvergenceTest {
         Agreement<Double> late = cluster.join(0).api().agreement("x", new Average(0.001));
         late.propose(2.0);
         cluster.settle();
-        assertEquals(1.5, all.get(0).view().orElseThrow().value(), "a view without that member came in between");
-        assertEquals(all.get(0).view(), late.view());
+        assertEquals(1.5, all.get(0).status().orElseThrow().value(), "a view without that member came in between");
+        assertEquals(all.get(0).status(), late.status());
     }
 }

@@ -39,7 +39,7 @@ class RefusalsTest {
         refused("use a positive number", () -> new Average(Double.NaN));
         refused("1 to 64 characters", () -> Outcome.of(equilibrium.open("a b", new MaxMap())));
         refused("whose members stop at 0.1", () -> load.onSettled(0.01, now -> {}));
-        assertEquals(Optional.empty(), load.view());
+        assertEquals(Optional.empty(), load.status());
     }
 
     @Test
@@ -50,13 +50,13 @@ class RefusalsTest {
         seen.propose(mine);
         mine.put("y", 2L);
         cluster.settle();
-        assertEquals(Map.of("x", 1L), seen.view().orElseThrow().value());
+        assertEquals(Map.of("x", 1L), seen.status().orElseThrow().value());
 
         mine.put("y", null);
         refused("y=null", () -> seen.propose(mine));
         refused("use a map", () -> seen.propose(null));
         cluster.settle();
-        assertEquals(Map.of("x", 1L), seen.view().orElseThrow().value());
+        assertEquals(Map.of("x", 1L), seen.status().orElseThrow().value());
     }
 
     @Test
@@ -64,12 +64,12 @@ class RefusalsTest {
         refused(AgreementError.NO_SUCH_AGREEMENT, "open it first", () -> load.propose(1.0));
         cluster.settled(load.open());
         Agreement<Double> other = equilibrium.agreement("load", new Average(0.2));
-        refused(AgreementError.KIND_DIFFERS, "Average[epsilon=0.1]", () -> other.propose(1.0));
-        refused(AgreementError.KIND_DIFFERS, "MaxMap", equilibrium.agreement("load", new MaxMap())::view);
+        refused(AgreementError.KIND_MISMATCH, "Average[epsilon=0.1]", () -> other.propose(1.0));
+        refused(AgreementError.KIND_MISMATCH, "MaxMap", equilibrium.agreement("load", new MaxMap())::status);
         Outcome<Long> reply = cluster.settled(Outcome.of(other.open()));
-        assertEquals(Optional.of(AgreementError.KIND_DIFFERS), reply.rejection(), reply.toString());
+        assertEquals(Optional.of(AgreementError.KIND_MISMATCH), reply.rejection(), reply.toString());
         assertEquals(
-                Optional.of(AgreementError.KIND_DIFFERS),
+                Optional.of(AgreementError.KIND_MISMATCH),
                 cluster.settled(Outcome.of(other.freeze())).rejection());
     }
 
@@ -127,7 +127,7 @@ class RefusalsTest {
         refused("1 to 256 characters", () -> seen.propose(Map.of("x".repeat(257), 1L)));
         refused("1 to 256 characters", () -> seen.propose(Map.of("\ud800", 1L)));
         cluster.settle();
-        assertEquals(most, seen.view().orElseThrow().value());
+        assertEquals(most, seen.status().orElseThrow().value());
     }
 
     @Test
@@ -140,9 +140,9 @@ class RefusalsTest {
         own.propose(1.0);
         cluster.at(1).propose("own", own.kind(), 2.0);
         cluster.pass(100 * Cluster.GAP);
-        String trouble = equilibrium.agreements().get("own").trouble();
+        String trouble = equilibrium.agreements().get("own").detail();
         assertTrue(trouble.contains("not between 1.0 and 2.0"), trouble);
-        assertEquals(1.0, own.view().orElseThrow().spread());
+        assertEquals(1.0, own.status().orElseThrow().spread());
     }
 
     @Test
@@ -155,9 +155,9 @@ class RefusalsTest {
         own.propose(1.0);
         cluster.at(1).propose("own", own.kind(), 2.0);
         cluster.settle();
-        assertEquals(own.view(), cluster.at(2).view("own", own.kind()));
-        assertTrue(own.view().orElseThrow().isSettled());
-        assertTrue(cluster.at(2).agreements().get("own").trouble().contains("follows the others"));
+        assertEquals(own.status(), cluster.at(2).status("own", own.kind()));
+        assertTrue(own.status().orElseThrow().isSettled());
+        assertTrue(cluster.at(2).agreements().get("own").detail().contains("follows the others"));
     }
 
     @Test

@@ -36,7 +36,7 @@ final class StreamReaders {
 
     /** The average speed of the readers, as this node knows it: for a chart, or to find out whether this node is slow. */
     double pace() {
-        return pace.view().map(AgreementStatus::value).orElse(0.0);
+        return pace.status().map(AgreementStatus::value).orElse(0.0);
     }
 
     /** Calls back when all nodes know how far each of them is. */

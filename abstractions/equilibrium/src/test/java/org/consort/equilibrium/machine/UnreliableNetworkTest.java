@@ -151,9 +151,9 @@ class UnreliableNetworkTest {
     }
 
     private void look(Cluster.Node node) {
-        node.api().view("join", JOIN).ifPresent(now -> latticeAgreement.learned(node.name(), now.value()));
-        node.api().view("midpoint", MIDPOINT).ifPresent(now -> approximateAgreement.held(node.name(), now.value()));
-        node.api().view("own", OWN).ifPresent(now -> ownHull.held(node.name(), now.value()));
+        node.api().status("join", JOIN).ifPresent(now -> latticeAgreement.learned(node.name(), now.value()));
+        node.api().status("midpoint", MIDPOINT).ifPresent(now -> approximateAgreement.held(node.name(), now.value()));
+        node.api().status("own", OWN).ifPresent(now -> ownHull.held(node.name(), now.value()));
     }
 
     private void end(Cluster.Node node) {
@@ -167,7 +167,7 @@ class UnreliableNetworkTest {
     }
 
     private static <T> Optional<T> ended(Cluster.Node node, String name, AgreementKind<T> kind) {
-        Optional<AgreementStatus<T>> now = node.api().view(name, kind);
+        Optional<AgreementStatus<T>> now = node.api().status(name, kind);
         now.ifPresent(standing -> assertTrue(standing.isSettled(), name + " at " + node.name() + ": " + standing));
         return now.map(AgreementStatus::value);
     }

@@ -49,7 +49,7 @@ final class BarrierCallers {
                 .filter(caller -> caller.future().isDone())
                 .map(Caller::token)
                 .sorted(Comparator.reverseOrder())
-                .limit(BarrierResult.PARTIES)
+                .limit(BarrierResult.MAX_PARTIES)
                 .toList();
     }
 }

@@ -61,7 +61,7 @@ final class Barriers {
         Barrier barrier = byName.get(name);
         if (barrier != null && barrier.parties != parties) {
             throw new DeclinedException(
-                    MemoryError.PARTIES_DIFFER,
+                    MemoryError.PARTIES_MISMATCH,
                     "at barrier '" + name + "' " + barrier.arrivals.size() + " wait for " + barrier.parties
                             + " parties, not " + parties);
         }

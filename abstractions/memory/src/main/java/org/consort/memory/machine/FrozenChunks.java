@@ -34,11 +34,11 @@ final class FrozenChunks {
     /**
      * How much memory is available.
      *
-     * @param takenBytes memory that the regions take
+     * @param allocatedBytes memory that the regions take
      * @param heldBytes size of the chunks that are kept only by snapshots, and no longer by regions
      * @param limitBytes maximum for both together
      */
-    record Room(LongSupplier takenBytes, AtomicLong heldBytes, long limitBytes) {}
+    record Room(LongSupplier allocatedBytes, AtomicLong heldBytes, long limitBytes) {}
 
     /** Freezes the regions until this object is closed. Group's thread. */
     static FrozenChunks of(List<RegionBytes> regions, Room room) {
@@ -65,7 +65,7 @@ final class FrozenChunks {
         }
         replaced.add(number);
         long heldBytes = room.heldBytes().addAndGet(RegionBytes.CHUNK_BYTES);
-        if (heldBytes + room.takenBytes().getAsLong() > room.limitBytes()) {
+        if (heldBytes + room.allocatedBytes().getAsLong() > room.limitBytes()) {
             giveUp();
         } else if (closed) {
             forgetReplaced();

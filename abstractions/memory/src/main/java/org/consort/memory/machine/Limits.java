@@ -10,10 +10,10 @@ final class Limits {
     static final int REGIONS = 1024;
 
     /** Maximum total size of all regions, whatever is configured. */
-    static final long ALL_BYTES = RegionInfo.SIZE_LIMIT;
+    static final long ALL_BYTES = RegionInfo.MAX_SIZE_BYTES;
 
     /** Maximum size of an entry: twice that of a session's write set. */
-    static final int ENTRY_BYTES = 2 * Session.WRITE_SET_BYTES;
+    static final int ENTRY_BYTES = 2 * Session.MAX_WRITE_SET_BYTES;
 
     /** Maximum number of parties that wait at barriers. */
     static final int ARRIVALS = 1 << 14;

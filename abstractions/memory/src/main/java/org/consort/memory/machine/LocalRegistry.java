@@ -33,7 +33,7 @@ final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounte
      */
     void makeRoom(long comingBytes, long heapBytes) {
         MemoryStateMachine last = serving().orElse(null);
-        long taken = last == null ? 0 : last.state().regions().takenBytes();
+        long taken = last == null ? 0 : last.state().regions().allocatedBytes();
         if (last != null && taken > 0 && taken + comingBytes > heapBytes / 4) {
             last.state().regions().close();
         }

@@ -47,9 +47,9 @@ final class MemoryApi implements Memory, MemoryBackend {
 
     @Override
     public CompletableFuture<Long> create(String region, long sizeBytes) {
-        if (sizeBytes < 1 || sizeBytes > RegionInfo.SIZE_LIMIT) {
+        if (sizeBytes < 1 || sizeBytes > RegionInfo.MAX_SIZE_BYTES) {
             throw new IllegalArgumentException(
-                    "a region of " + sizeBytes + " bytes: use 1 to " + RegionInfo.SIZE_LIMIT);
+                    "a region of " + sizeBytes + " bytes: use 1 to " + RegionInfo.MAX_SIZE_BYTES);
         }
         return ValueFuture.of(
                 submit(RequestCodec.create(Names.check("name", region), sizeBytes, limitBytes), ResponseCodec::number));
@@ -68,16 +68,16 @@ final class MemoryApi implements Memory, MemoryBackend {
                 .values()
                 .forEach(region -> all.put(
                         region.name(),
-                        new RegionInfo(region.name(), region.id(), region.sizeBytes(), region.takenBytes())));
+                        new RegionInfo(region.name(), region.id(), region.sizeBytes(), region.allocatedBytes())));
         return all;
     }
 
     @Override
     public CompletableFuture<BarrierResult> awaitBarrier(String name, int parties) {
         Names.check("name", name);
-        if (parties < 1 || parties > BarrierResult.PARTIES) {
+        if (parties < 1 || parties > BarrierResult.MAX_PARTIES) {
             throw new IllegalArgumentException(
-                    "a barrier of " + parties + " parties: use 1 to " + BarrierResult.PARTIES);
+                    "a barrier of " + parties + " parties: use 1 to " + BarrierResult.MAX_PARTIES);
         }
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
@@ -112,7 +112,7 @@ final class MemoryApi implements Memory, MemoryBackend {
     }
 
     @Override
-    public CompletableFuture<Receipt> latest() {
+    public CompletableFuture<Receipt> sync() {
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return ValueFuture.of(notYet());
@@ -150,7 +150,7 @@ final class MemoryApi implements Memory, MemoryBackend {
                 String.valueOf(state.regions().byName().values().stream()
                         .mapToLong(RegionBytes::sizeBytes)
                         .sum()));
-        all.put("memory.taken.bytes", String.valueOf(state.regions().takenBytes()));
+        all.put("memory.allocated.bytes", String.valueOf(state.regions().allocatedBytes()));
         all.put("memory.watches", String.valueOf(registry.watchers().size()));
         return all;
     }

@@ -103,7 +103,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     private ByteBuffer create(Entry entry, ByteReader in) {
         String name = Names.read(in);
-        long size = in.getLong(1, RegionInfo.SIZE_LIMIT);
+        long size = in.getLong(1, RegionInfo.MAX_SIZE_BYTES);
         long limit = Math.min(in.getLong(0, Long.MAX_VALUE), Limits.ALL_BYTES);
         in.atEnd();
         Regions regions = state.regions();
@@ -148,9 +148,9 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     private ByteBuffer arrive(Entry entry, ByteReader in) {
         long token = in.getLong();
         String name = Names.read(in);
-        int parties = in.getInt(1, BarrierResult.PARTIES);
+        int parties = in.getInt(1, BarrierResult.MAX_PARTIES);
         Set<Long> givenUp = new HashSet<>();
-        for (int left = in.getInt(0, BarrierResult.PARTIES); left > 0; left--) {
+        for (int left = in.getInt(0, BarrierResult.MAX_PARTIES); left > 0; left--) {
             givenUp.add(in.getLong());
         }
         in.atEnd();

@@ -52,7 +52,7 @@ final class RegionBytes implements RegionView {
     private final int[] madeAt;
     private final List<Share> snapshots = new CopyOnWriteArrayList<>();
     private int shares;
-    private final AtomicLong takenBytes = new AtomicLong();
+    private final AtomicLong allocatedBytes = new AtomicLong();
 
     @SuppressWarnings("UnusedVariable") // By its handle.
     private long stamp;
@@ -71,8 +71,8 @@ final class RegionBytes implements RegionView {
     }
 
     /** The memory that the region takes. */
-    long takenBytes() {
-        return takenBytes.get();
+    long allocatedBytes() {
+        return allocatedBytes.get();
     }
 
     @Override
@@ -97,7 +97,7 @@ final class RegionBytes implements RegionView {
     }
 
     @Override
-    public boolean isStill(long seen) {
+    public boolean validate(long seen) {
         return (seen & 1) == 0 && (long) STAMP.getAcquire(this) == seen;
     }
 
@@ -121,7 +121,7 @@ final class RegionBytes implements RegionView {
     /** The region is no longer valid. Releases its bytes, even if readers still hold this object. */
     void close() {
         STAMP.setRelease(this, ENDED);
-        takenBytes.set(0);
+        allocatedBytes.set(0);
         for (int number = 0; number < chunks.length; number++) {
             long[] chunk = chunks[number];
             if (chunk != null) {
@@ -171,7 +171,7 @@ final class RegionBytes implements RegionView {
         long[] chunk = chunks[number];
         if (chunk == null) {
             chunk = new long[wordsOf(number)];
-            takenBytes.addAndGet((long) chunk.length * Long.BYTES);
+            allocatedBytes.addAndGet((long) chunk.length * Long.BYTES);
         } else if (madeAt[number] == shares) {
             return chunk;
         } else if (isKept(number, chunk)) {
@@ -225,6 +225,6 @@ final class RegionBytes implements RegionView {
     /** Takes over a chunk from a snapshot. Called before other threads see this region. */
     void adopt(int number, long[] chunk) {
         chunks[number] = chunk;
-        takenBytes.addAndGet((long) chunk.length * Long.BYTES);
+        allocatedBytes.addAndGet((long) chunk.length * Long.BYTES);
     }
 }

@@ -49,8 +49,8 @@ final class Regions {
     }
 
     /** The memory that the regions take. Any thread. */
-    long takenBytes() {
-        return byName.values().stream().mapToLong(RegionBytes::takenBytes).sum();
+    long allocatedBytes() {
+        return byName.values().stream().mapToLong(RegionBytes::allocatedBytes).sum();
     }
 
     /**

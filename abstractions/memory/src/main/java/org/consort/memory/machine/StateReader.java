@@ -54,7 +54,7 @@ final class StateReader {
                 id > last
                         && id <= state.index()
                         && size >= 1
-                        && size <= RegionInfo.SIZE_LIMIT
+                        && size <= RegionInfo.MAX_SIZE_BYTES
                         && regions.sizeBytes() <= Limits.ALL_BYTES - size
                         && regions.get(name) == null,
                 "an invalid region");
@@ -68,7 +68,7 @@ final class StateReader {
             String name = Names.read(head);
             in.check(name.compareTo(before) > 0, "barriers out of order");
             before = name;
-            int parties = head.getInt(0, BarrierResult.PARTIES);
+            int parties = head.getInt(0, BarrierResult.MAX_PARTIES);
             readArrivals(head, state, name, parties);
         }
         in.check(state.barriers().waiting() <= Limits.ARRIVALS, "too many parties wait");

@@ -27,10 +27,10 @@ final class StateSnapshot implements Snapshot {
     StateSnapshot(MemoryState state) {
         Regions regions = state.regions();
         // Half of the memory that the regions leave free, for all snapshots together.
-        long limitBytes = (Runtime.getRuntime().maxMemory() + regions.takenBytes()) / 2;
+        long limitBytes = (Runtime.getRuntime().maxMemory() + regions.allocatedBytes()) / 2;
         this.head = head(state);
         this.chunks = FrozenChunks.of(
-                regions.all(), new FrozenChunks.Room(regions::takenBytes, regions.heldBytes(), limitBytes));
+                regions.all(), new FrozenChunks.Room(regions::allocatedBytes, regions.heldBytes(), limitBytes));
     }
 
     @Override

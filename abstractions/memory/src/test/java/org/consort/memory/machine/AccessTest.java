@@ -149,7 +149,7 @@ class AccessTest {
         assertThrows(IndexOutOfBoundsException.class, () -> Outcome.of(here.getVolatile(NumberType.LONG, SIZE - 7)));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(here.getAndAdd(NumberType.LONG, 4, 1L)));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(here.getAndBitwiseOr(NumberType.FLOAT, 4, 1f)));
-        assertThrows(IllegalArgumentException.class, () -> here.get(0, new byte[Region.RANGE_BYTES + 1]));
+        assertThrows(IllegalArgumentException.class, () -> here.get(0, new byte[Region.MAX_READ_BYTES + 1]));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(memory.create("no name", 1)));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(memory.create("s", 0)));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(memory.awaitBarrier("b", 0)));
@@ -171,7 +171,7 @@ class AccessTest {
         assertRefused(MemoryError.QUOTA, cluster.at(2).create("small", 1));
         done(memory.drop("large"));
         done(cluster.at(2).create("small", 1));
-        assertEquals(0, memory.regions().get("small").takenBytes());
+        assertEquals(0, memory.regions().get("small").allocatedBytes());
     }
 
     @Test

@@ -31,7 +31,7 @@ class BadInputTest {
     @Test
     void a_length_that_is_none_is_said_at_once() {
         says("read 0 to 65536", () -> Outcome.of(region.getVolatile(0, -1)));
-        says("read 0 to 65536", () -> Outcome.of(region.getAcquire(0, Region.RANGE_BYTES + 1)));
+        says("read 0 to 65536", () -> Outcome.of(region.getAcquire(0, Region.MAX_READ_BYTES + 1)));
         says("1 byte at least", () -> RegionWatch.of("r", 0, 0));
     }
 

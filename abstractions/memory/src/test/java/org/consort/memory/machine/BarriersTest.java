@@ -166,7 +166,7 @@ class BarriersTest {
         CompletableFuture<Outcome<BarrierResult>> one = Outcome.of(cluster.at(0).awaitBarrier("b", 3));
         cluster.settle();
         assertEquals(
-                Optional.of(MemoryError.PARTIES_DIFFER),
+                Optional.of(MemoryError.PARTIES_MISMATCH),
                 cluster.settled(Outcome.of(cluster.at(1).awaitBarrier("b", 2))).rejection());
         assertTrue(cluster.settled(Outcome.of(cluster.at(0).leaveBarrier("b"))).isDone());
         assertEquals(Optional.of(MemoryError.WITHDRAWN), one.join().rejection());

@@ -119,7 +119,7 @@ class FrozenChunksTest {
     @Test
     void a_region_that_is_dropped_is_the_snapshots_alone() throws IOException {
         long all = (long) CHUNKS * CHUNK;
-        FrozenChunks frozen = FrozenChunks.of(List.of(one), new FrozenChunks.Room(one::takenBytes, held, all));
+        FrozenChunks frozen = FrozenChunks.of(List.of(one), new FrozenChunks.Room(one::allocatedBytes, held, all));
         one.close();
         assertEquals((long) CHUNKS * CHUNK, held.get());
         for (int chunk = 0; chunk < CHUNKS; chunk++) {

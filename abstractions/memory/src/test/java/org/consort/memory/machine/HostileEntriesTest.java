@@ -63,7 +63,7 @@ class HostileEntriesTest {
             }
             node.entry(ByteBuffer.wrap(bent));
         }
-        assertTrue(cluster.at(0).regions().get("r").takenBytes() <= 2 * RegionBytes.CHUNK_BYTES);
+        assertTrue(cluster.at(0).regions().get("r").allocatedBytes() <= 2 * RegionBytes.CHUNK_BYTES);
         assertArrayEquals(node.save(), node.save());
     }
 

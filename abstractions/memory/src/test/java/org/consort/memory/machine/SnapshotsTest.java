@@ -81,14 +81,14 @@ class SnapshotsTest {
     void what_was_served_last_is_readable_until_the_next_comes_unless_both_would_take_too_much() {
         fill();
         MemoryStateMachine last = cluster.nodes.get(0).machine;
-        long taken = last.state().regions().takenBytes();
+        long taken = last.state().regions().allocatedBytes();
         assertEquals((long) CHUNKS * CHUNK, taken);
         LocalRegistry registry = new LocalRegistry();
         registry.serve(last);
         registry.makeRoom(taken, 8 * taken);
         assertEquals(1, region.getLong(0));
         registry.makeRoom(taken + 4, 8 * taken);
-        assertEquals(0, last.state().regions().takenBytes());
+        assertEquals(0, last.state().regions().allocatedBytes());
         Outcome<?> reply =
                 assertThrows(ConsortException.class, () -> region.getLong(0)).outcome();
         assertEquals(Outcome.NotExecuted.class, reply.getClass());
@@ -101,7 +101,7 @@ class SnapshotsTest {
     void what_was_never_written_takes_no_memory() {
         cluster.settled(cluster.at(0).create("r", Cluster.LIMIT_BYTES));
         cluster.settled(region.setRelease(NumberType.BYTE, 70_000, (byte) 1));
-        assertEquals(CHUNK, cluster.at(1).regions().get("r").takenBytes());
+        assertEquals(CHUNK, cluster.at(1).regions().get("r").allocatedBytes());
         assertTrue(cluster.nodes.get(0).save().length < CHUNK + 200);
         assertEquals(0, region.getLong(Cluster.LIMIT_BYTES - 8));
     }

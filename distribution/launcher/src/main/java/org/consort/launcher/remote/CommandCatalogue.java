@@ -12,7 +12,7 @@ final class CommandCatalogue {
     private static final String JOB = "job=id state exit=exitCode member attempt submitted command why";
     private static final String AGREEMENT = GROUP + "/agreements/{AGREEMENT}";
     private static final String AGREED =
-            "agreement=name kind value spread contributors settled frozen=frozen.value trouble";
+            "agreement=name kind value spread contributors settled frozen=frozen.value detail";
     private static final String PLACE = "outcome epoch=receipt.epoch index=receipt.index";
 
     static final List<Command> ALL = List.of(
@@ -75,7 +75,7 @@ final class CommandCatalogue {
             new Command(
                     "memory list",
                     "GET " + GROUP + "/memory",
-                    "regions: region=name index size=sizeBytes taken=takenBytes"),
+                    "regions: region=name index size=sizeBytes allocated=allocatedBytes"),
             new Command("memory create REGION BYTES", "PUT " + REGION, PLACE, "{\"sizeBytes\": \"#BYTES\"}"),
             new Command(
                     "memory read REGION OFFSET [--type TYPE] [--length BYTES] [--local]",

@@ -23,13 +23,13 @@ final class JobBoard {
     void put(VersionedJob heard) {
         remove(heard.id());
         all.put(heard.id(), heard);
-        listOf(heard.job()).put(heard.job().place(), heard);
+        listOf(heard.job()).put(heard.job().index(), heard);
     }
 
     void remove(String id) {
         VersionedJob gone = all.remove(id);
         if (gone != null) {
-            listOf(gone.job()).remove(gone.job().place());
+            listOf(gone.job()).remove(gone.job().index());
         }
     }
 

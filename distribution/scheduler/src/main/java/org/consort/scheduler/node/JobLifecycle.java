@@ -43,13 +43,13 @@ final class JobLifecycle {
     static Job written(Job job, long index) {
         return new Job(
                 job.spec(),
-                job.place() == THIS_ENTRY ? index : job.place(),
+                job.index() == THIS_ENTRY ? index : job.index(),
                 job.state(),
                 job.attempt().map(last -> last.token() == THIS_ENTRY ? attempt(last, index, last.cancelled()) : last),
                 job.submitted(),
                 job.ended(),
                 job.exitCode(),
-                job.why());
+                job.detail());
     }
 
     /** A member has taken the job. */
@@ -121,7 +121,7 @@ final class JobLifecycle {
     private static Job with(Job job, Job.State state, Attempt attempt, String why) {
         return new Job(
                 job.spec(),
-                job.place(),
+                job.index(),
                 state,
                 Optional.of(attempt),
                 job.submitted(),
@@ -133,7 +133,7 @@ final class JobLifecycle {
     private static Job finished(Job job, Job.State state, ExitStatus how, Instant now) {
         return new Job(
                 job.spec(),
-                job.place(),
+                job.index(),
                 state,
                 job.attempt(),
                 job.submitted(),

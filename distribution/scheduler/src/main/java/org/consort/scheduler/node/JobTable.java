@@ -164,7 +164,7 @@ final class JobTable {
             JobCompletion completion = new JobCompletion(this, id, end);
             completion.look(found);
             if (!end.isDone()) {
-                Watch since = Watch.from(found.orElseThrow().place(), JOBS, KeyRange.only(Key.of(id)));
+                Watch since = Watch.from(found.orElseThrow().index(), JOBS, KeyRange.only(Key.of(id)));
                 Registration watching = database.watch(since, completion);
                 var unusedToo = end.whenComplete((job, failure) -> watching.close());
             }

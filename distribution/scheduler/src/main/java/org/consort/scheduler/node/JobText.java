@@ -35,12 +35,12 @@ final class JobText {
     static byte[] write(Job job) {
         Properties out = new Properties();
         writeSpec(out, job.spec());
-        out.setProperty("place", String.valueOf(job.place()));
+        out.setProperty("place", String.valueOf(job.index()));
         out.setProperty("state", job.state().name().toLowerCase(java.util.Locale.ROOT));
         out.setProperty("submitted", job.submitted().toString());
         job.ended().ifPresent(ended -> out.setProperty("ended", ended.toString()));
         job.exitCode().ifPresent(code -> out.setProperty("exit", String.valueOf(code)));
-        out.setProperty("why", job.why());
+        out.setProperty("why", job.detail());
         job.attempt().ifPresent(attempt -> {
             out.setProperty("attempt.number", String.valueOf(attempt.number()));
             out.setProperty("attempt.member", attempt.member().name());
@@ -94,7 +94,7 @@ final class JobText {
 
     private static Attempt readAttempt(Settings in) {
         return new Attempt(
-                (int) in.number("number", 1, 1, JobSpec.MOST),
+                (int) in.number("number", 1, 1, JobSpec.MAX_COUNT),
                 new MemberId(in.text("member", ""), in.number("incarnation", 0, Long.MIN_VALUE, ANY)),
                 in.number("token", 0, 0, ANY),
                 instant(in, "started").orElse(Instant.EPOCH),
@@ -116,12 +116,12 @@ final class JobText {
                 in.under("environment").values(),
                 new JobLimits(
                         duration(limits, "time"), duration(limits, "cpu"), limits.number("memory", 0, 0, ANY), (int)
-                                limits.number("output", JobLimits.OUTPUT_BYTES, 0, JobLimits.OUTPUT_MOST)),
+                                limits.number("output", JobLimits.DEFAULT_OUTPUT_BYTES, 0, JobLimits.MAX_OUTPUT_BYTES)),
                 new JobTarget(
                         Optional.ofNullable(in.values().get("target")),
                         in.under("target").values()),
                 after.isEmpty() ? List.of() : List.of(after.split(",")),
-                (int) in.number("attempts", 1, 1, JobSpec.MOST));
+                (int) in.number("attempts", 1, 1, JobSpec.MAX_COUNT));
     }
 
     private static Optional<Instant> instant(Settings in, String name) {

@@ -57,7 +57,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         return guarded(table.jobs())
                 .thenApply(all -> all.stream()
                         .map(VersionedJob::job)
-                        .sorted(Comparator.comparing(Job::place))
+                        .sorted(Comparator.comparing(Job::index))
                         .toList());
     }
 

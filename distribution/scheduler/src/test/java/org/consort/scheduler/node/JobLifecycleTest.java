@@ -48,7 +48,7 @@ class JobLifecycleTest {
         Job lost = JobLifecycle.deserted(running, NOW);
 
         assertEquals(LOST, lost.state());
-        assertTrue(lost.why().contains("member a left the group during attempt 1"), lost.why());
+        assertTrue(lost.detail().contains("member a left the group during attempt 1"), lost.detail());
     }
 
     @Test
@@ -57,7 +57,7 @@ class JobLifecycleTest {
 
         Job queued = JobLifecycle.written(JobLifecycle.deserted(running, NOW), 30);
         assertEquals(QUEUED, queued.state());
-        assertEquals(10, queued.place());
+        assertEquals(10, queued.index());
 
         Job again = JobLifecycle.written(JobLifecycle.begun(queued, A, NOW), 40);
         assertEquals(2, again.attempt().orElseThrow().number());
@@ -138,7 +138,7 @@ class JobLifecycleTest {
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x\0"));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").environment("A=B", ""));
         assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x").attempts(0));
-        assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x".repeat(JobSpec.LIMIT + 1)));
+        assertThrows(IllegalArgumentException.class, () -> JobSpec.of("x".repeat(JobSpec.MAX_COMMAND_LENGTH + 1)));
     }
 
     @Test

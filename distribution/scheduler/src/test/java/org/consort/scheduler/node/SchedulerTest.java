@@ -96,7 +96,7 @@ class SchedulerTest {
     void a_job_is_run_once_and_all_members_know_how_it_ended() throws Exception {
         JobSpec spec = JobSpec.shell("echo once >> " + folder + "/runs; echo said; exit 3");
         Job queued = get(members.at(2).submit(spec));
-        assertEquals(queued.place(), get(members.at(0).submit(spec)).place(), "the same again is the same job");
+        assertEquals(queued.index(), get(members.at(0).submit(spec)).index(), "the same again is the same job");
 
         Job job = get(members.at(1).finished(spec.id()));
 
@@ -162,7 +162,7 @@ class SchedulerTest {
         Job last = get(scheduler.finished("fourth"));
 
         assertEquals(SKIPPED, last.state());
-        assertTrue(last.why().contains("'third'"), last.why());
+        assertTrue(last.detail().contains("'third'"), last.detail());
         assertEquals(FAILED, get(scheduler.job("second")).orElseThrow().state());
         assertEquals(List.of("1", "2"), lines("order"));
     }

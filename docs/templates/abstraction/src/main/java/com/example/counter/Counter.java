@@ -2,7 +2,7 @@ package com.example.counter;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A number that all members of a group share. Users get it with {@code group.abstraction(Counter.class)}. Thread-safe. */
+/** A number that all members of a group share. Users get it with {@code group.get(Counter.class)}. Thread-safe. */
 public interface Counter {
 
     /** Adds to the number at every member. Returns the new number. */

@@ -49,7 +49,7 @@ public class DatabaseWrites {
     @Setup
     public void fill() {
         revisions = new long[rows];
-        apply(RequestCodec.create(TABLE, TableInfo.QUOTA_LIMIT));
+        apply(RequestCodec.create(TABLE, TableInfo.MAX_QUOTA_BYTES));
         for (int i = 0; i < rows; i++) {
             apply(RequestCodec.put(TABLE, Key.of(i), new byte[8]));
             revisions[i] = index;

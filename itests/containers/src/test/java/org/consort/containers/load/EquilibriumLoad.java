@@ -118,7 +118,7 @@ public final class EquilibriumLoad implements BundleActivator, Function<String, 
                     ? Outcome.of(levels.freeze()).join().toString()
                     : answer;
             all.put("frozen", levels.frozen().toString());
-            levels.view().ifPresent(now -> show(now, all));
+            levels.status().ifPresent(now -> show(now, all));
         } catch (ConsortException e) {
             all.put("away", e.toString());
         }
