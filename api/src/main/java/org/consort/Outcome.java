@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +25,10 @@ public sealed interface Outcome<T> {
      * request ends with an exception that is not a {@link ConsortException}, for example because it was cancelled. Cancelling the returned future, or
      * letting it time out, does the same to the given one.
      */
+    @SuppressWarnings("unchecked") // A future of T that is a Source is a Source of T.
     static <T> CompletableFuture<Outcome<T>> of(CompletableFuture<T> request) {
-        if (request instanceof ValueFuture<T> view) {
-            return view.outcome();
+        if (request instanceof Source<?> source) {
+            return ((Source<T>) source).outcome();
         }
         CompletableFuture<Outcome<T>> outcome = request.newIncompleteFuture();
         // Unlike whenComplete, handle does not wrap a failure in a new exception with a stack trace.
@@ -127,6 +127,13 @@ public sealed interface Outcome<T> {
         public String toString() {
             return "Unknown[detail=" + detail + "]";
         }
+    }
+
+    /** A future that has its outcome available, including the receipt. Only implementers of models need this. */
+    interface Source<T> {
+
+        /** The future of the outcome. Users call {@link Outcome#of}. */
+        CompletableFuture<Outcome<T>> outcome();
     }
 
     /** Why a request was not executed. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A user who cancels or completes the view completes the future behind it. That future alone decides any race, so a model always knows
  * whether the user has received a result, such as a lock.
  */
-public final class ValueFuture<T> extends CallbackFuture<T> {
+public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.Source<T> {
 
     private final CompletableFuture<Outcome<T>> outcome;
 
@@ -35,7 +35,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> {
         return CompletableFuture.failedFuture(failure.exception());
     }
 
-    /** The future behind this view. Users call {@link Outcome#of}. */
+    @Override
     public CompletableFuture<Outcome<T>> outcome() {
         return outcome;
     }
