@@ -12,7 +12,7 @@ public interface GroupListener {
      * Whether this listener wants messages. Must always return the same value; it is called when the listener is registered. If no listener
      * wants messages, the group does not copy them. A listener that only needs views and stacks should therefore return false.
      */
-    default boolean hearsMessages() {
+    default boolean wantsMessages() {
         return true;
     }
 

@@ -16,7 +16,7 @@ import org.consort.spi.MalformedException;
 public final class MemberCodec {
 
     /** Minimum size of a member, in bytes. */
-    public static final int LEAST_BYTES = 24;
+    public static final int MIN_BYTES = 24;
 
     private MemberCodec() {}
 
@@ -34,7 +34,7 @@ public final class MemberCodec {
      * @throws MalformedException if there are more than the limit, or one is invalid
      */
     public static List<Member> readAll(ByteReader in, int limit) {
-        int count = in.count(limit, LEAST_BYTES);
+        int count = in.count(limit, MIN_BYTES);
         List<Member> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             members.add(read(in));

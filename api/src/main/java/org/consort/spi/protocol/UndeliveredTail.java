@@ -7,11 +7,11 @@ import org.consort.View;
  * The entries that a member holds but has not delivered. They are used when an operator forces the group to continue, because the missing
  * members may have delivered and acknowledged them.
  *
- * @param standing ranks the members of an epoch, in lexicographic order. The member with the greatest value holds every entry that any of
+ * @param progress ranks the members of an epoch, in lexicographic order. The member with the greatest value holds every entry that any of
  *     them holds and that any member may have delivered
  * @param entries the entries in delivery order; borrowed until the next call of the protocol
  */
-public record UndeliveredTail(List<Long> standing, List<Entry> entries) {
+public record UndeliveredTail(List<Long> progress, List<Entry> entries) {
 
     /** An empty tail. */
     public static final UndeliveredTail NONE = new UndeliveredTail(List.of(), List.of());
@@ -27,7 +27,7 @@ public record UndeliveredTail(List<Long> standing, List<Entry> entries) {
 
     /** Copies the lists. */
     public UndeliveredTail {
-        standing = List.copyOf(standing);
+        progress = List.copyOf(progress);
         entries = List.copyOf(entries);
     }
 }

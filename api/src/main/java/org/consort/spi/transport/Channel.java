@@ -95,5 +95,5 @@ public interface Channel {
      *
      * @return completes on the channel's thread, never during the call, and in bounded time: a link that accepts no more bytes is closed
      */
-    CompletableFuture<Void> letGo();
+    CompletableFuture<Void> releaseSlabs();
 }

@@ -54,13 +54,13 @@ public interface ChannelHandler {
     default void greeted(String address, MemberId peer) {}
 
     /** {@link Channel#greet} was refused, or the member that was dialled has refused the link. The reason is a message for operators. */
-    default void refused(String address, Refusal refusal, String why) {}
+    default void refused(String address, ConnectFailure failure, String why) {}
 
     /** The time that was set with {@link GroupThread#wakeAt} is reached. */
     default void deadline(long nowNanos) {}
 
     /** Why there is no member of the group at an address. */
-    enum Refusal {
+    enum ConnectFailure {
         /** Nothing listens there. */
         NOBODY,
         /** No answer in time, or no route. */

@@ -10,10 +10,10 @@ import org.consort.MemberId;
  * @param self identity of this node in the group, which every handshake contains
  * @param frameLimitBytes maximum size of a frame; a larger one from the network is invalid, and closes its link
  * @param probeNanos interval in which the channel tries to reconnect a link, in nanoseconds; the first attempt is made at once
- * @param guard authenticates the other end of each link; empty if there is no authentication
+ * @param authenticator authenticates the other end of each link; empty if there is no authentication
  */
 public record ChannelRequest(
-        String group, MemberId self, int frameLimitBytes, long probeNanos, Optional<LinkAuthenticator> guard) {
+        String group, MemberId self, int frameLimitBytes, long probeNanos, Optional<LinkAuthenticator> authenticator) {
 
     /** Separates the group's name from the security level. No name contains this character. */
     public static final String LEVEL_MARK = "+";

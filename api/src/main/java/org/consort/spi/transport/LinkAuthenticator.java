@@ -48,10 +48,10 @@ public interface LinkAuthenticator {
          * @param answer the exact bytes of its response
          * @throws Denied if it does not belong to the group, or is not the member that it claims to be
          */
-        void confirmed(MemberId who, byte[] answer, byte[] confirmation) throws Denied;
+        void checkConfirmation(MemberId who, byte[] answer, byte[] confirmation) throws Denied;
 
         /** The link to this member is up. Called on the channel's thread, right before {@link ChannelHandler#linkUp}. */
-        void stands(MemberId peer);
+        void established(MemberId peer);
     }
 
     /** An exchange on the dialled side. Must be used by one thread at a time. */
@@ -67,7 +67,7 @@ public interface LinkAuthenticator {
          * @param hello the exact bytes of its handshake
          * @throws Denied if it does not belong to the group, or is not the member that it claims to be
          */
-        void proven(MemberId from, byte[] hello, byte[] proof) throws Denied;
+        void checkProof(MemberId from, byte[] hello, byte[] proof) throws Denied;
 
         /**
          * The token that is sent with the response.
@@ -77,7 +77,7 @@ public interface LinkAuthenticator {
         byte[] confirmation(byte[] answer);
 
         /** The link from this member is up. Called on the channel's thread, right before {@link ChannelHandler#inboundUp}. */
-        void stands(MemberId peer);
+        void established(MemberId peer);
     }
 
     /** The other end of the link does not belong to the group. */

@@ -35,10 +35,10 @@ class ProtocolValuesTest {
         View view = new View(1, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(self));
         List<Block> pending = new ArrayList<>(List.of(new Block(0, Delivery.ATOMIC, 1, SLAB, 0, 4)));
 
-        EpochStart handover = new EpochStart(1, view, 2, pending);
+        EpochStart epochStart = new EpochStart(1, view, 2, pending);
         pending.clear();
 
-        assertEquals(1, handover.pending().size());
+        assertEquals(1, epochStart.pending().size());
     }
 
     @Test

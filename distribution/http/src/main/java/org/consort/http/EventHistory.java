@@ -42,7 +42,7 @@ final class EventHistory implements GroupListener {
     }
 
     @Override
-    public boolean hearsMessages() {
+    public boolean wantsMessages() {
         return false;
     }
 

@@ -108,7 +108,7 @@ final class StackCommand {
         if (!arguments.has("--force")) {
             return group.changeStack(stack);
         }
-        return group.changeStack(stack, arguments.has("--insist") ? Force.EVEN_IF_ORDERING : Force.IF_WEDGED);
+        return group.changeStack(stack, arguments.has("--insist") ? Force.EVEN_IF_ORDERING : Force.IF_BLOCKED);
     }
 
     private Outcome<StackChangeResult> change(Group group, ProtocolStack stack, int seconds)

@@ -212,7 +212,7 @@ public enum QuorumRuns implements Runs {
         for (long left = random.between(1, 3); left > 0; left--) {
             String who = RandomSchedules.name(random.below(schedule.members()));
             ProtocolStack stack = to.get(random.below(to.size()));
-            Force how = random.chance(0.8) ? Force.IF_WEDGED : Force.EVEN_IF_ORDERING;
+            Force how = random.chance(0.8) ? Force.IF_BLOCKED : Force.EVEN_IF_ORDERING;
             forces.add(
                     new Schedule.Timed(random.between(0, schedule.load().millis()), new Fault.Force(who, stack, how)));
         }

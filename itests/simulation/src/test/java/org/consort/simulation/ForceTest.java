@@ -87,7 +87,7 @@ class ForceTest {
                     at(
                             2_500,
                             new Fault.Force(
-                                    seed % 2 == 0 ? "d" : "e", seed % 3 == 0 ? RING : QUORUM, Force.IF_WEDGED)));
+                                    seed % 2 == 0 ? "d" : "e", seed % 3 == 0 ? RING : QUORUM, Force.IF_BLOCKED)));
             assertTrue(!forced(result).isEmpty(), "nothing was forced, seed " + seed);
             keepsAllThatTheReachableHad(result, Set.of("d", "e"));
             assertTrue(Set.of("d", "e").contains(firstToFollow(result)), "the other waits for the dead, seed " + seed);
@@ -107,7 +107,7 @@ class ForceTest {
                     at(250, new Fault.Cut("a", seed % 2 == 0 ? "c" : "d", 100)),
                     at(300 + seed, new Fault.Crash("a", false, -1)),
                     at(300 + seed, new Fault.Crash("b", false, -1)),
-                    at(2_500, new Fault.Force(seed % 3 == 0 ? "c" : "d", RING, Force.IF_WEDGED)));
+                    at(2_500, new Fault.Force(seed % 3 == 0 ? "c" : "d", RING, Force.IF_BLOCKED)));
             assertTrue(!forced(result).isEmpty(), "nothing was forced, seed " + seed);
             keepsAllThatTheReachableHad(result, Set.of("a", "b", "c", "d"));
         }
@@ -115,7 +115,7 @@ class ForceTest {
 
     @Test
     void a_group_that_orders_is_not_forced_unless_the_operator_insists() {
-        SimResult kept = run(1, 3, at(500, new Fault.Force("b", RING, Force.IF_WEDGED)));
+        SimResult kept = run(1, 3, at(500, new Fault.Force("b", RING, Force.IF_BLOCKED)));
         assertEquals(List.of(), forced(kept));
         SimResult insisted = run(1, 3, at(500, new Fault.Force("b", RING, Force.EVEN_IF_ORDERING)));
         assertTrue(!forced(insisted).isEmpty());
@@ -129,7 +129,7 @@ class ForceTest {
                     seed,
                     5,
                     at(300, new Fault.Split(Set.of("d", "e"), 2_000)),
-                    at(2_290 + 3 * seed, new Fault.Force("d", QUORUM, Force.IF_WEDGED)));
+                    at(2_290 + 3 * seed, new Fault.Force("d", QUORUM, Force.IF_BLOCKED)));
             endsOnOneLine(result, seed);
         }
     }
@@ -141,8 +141,8 @@ class ForceTest {
                     seed,
                     4,
                     at(300, new Fault.Split(Set.of("a", "b"), 2_500)),
-                    at(2_000, new Fault.Force("a", RING, Force.IF_WEDGED)),
-                    at(2_000 + seed, new Fault.Force("c", QUORUM, Force.IF_WEDGED)));
+                    at(2_000, new Fault.Force("a", RING, Force.IF_BLOCKED)),
+                    at(2_000 + seed, new Fault.Force("c", QUORUM, Force.IF_BLOCKED)));
             assertTrue(forced(result).stream().map(View::line).distinct().count() >= 2, "two lines, seed " + seed);
             endsOnOneLine(result, seed);
         }
@@ -157,10 +157,10 @@ class ForceTest {
                     at(302, new Fault.Crash("c", false, -1))));
             SeededRandom random = new SeededRandom(seed);
             String who = random.chance(0.5) ? "d" : "e";
-            faults.add(at(2_500, new Fault.Force("d", QUORUM, Force.IF_WEDGED)));
+            faults.add(at(2_500, new Fault.Force("d", QUORUM, Force.IF_BLOCKED)));
             faults.add(at(2_500, new Fault.CrashAtSend(who, random.between(1, 12), random.chance(0.5), true)));
-            faults.add(at(3_500, new Fault.Force("d", QUORUM, Force.IF_WEDGED)));
-            faults.add(at(3_500, new Fault.Force("e", QUORUM, Force.IF_WEDGED)));
+            faults.add(at(3_500, new Fault.Force("d", QUORUM, Force.IF_BLOCKED)));
+            faults.add(at(3_500, new Fault.Force("e", QUORUM, Force.IF_BLOCKED)));
             run(seed, 5, faults.toArray(new Schedule.Timed[0]));
         }
     }
@@ -174,7 +174,7 @@ class ForceTest {
                     .faults(
                             at(300, new Fault.Crash("a", false, 3_500)),
                             at(300 + seed, new Fault.Crash("b", false, seed % 2 == 0 ? 3_500 : 6_000)),
-                            at(2_500, new Fault.Force("c", DURABLE, Force.IF_WEDGED))));
+                            at(2_500, new Fault.Force("c", DURABLE, Force.IF_BLOCKED))));
             result.orThrow("ForceTest with logs on disk, seed " + seed);
             assertTrue(!forced(result).isEmpty(), "nothing was forced, seed " + seed);
             endsOnOneLine(result, seed);
@@ -194,7 +194,7 @@ class ForceTest {
                             at(600, new Fault.Crash("a", false, seed % 2 == 0 ? -1 : 3_500)),
                             at(600, lost),
                             at(600, new Fault.Crash("c", false, 200)),
-                            at(2_500, new Fault.Force("c", DURABLE, Force.IF_WEDGED))));
+                            at(2_500, new Fault.Force("c", DURABLE, Force.IF_BLOCKED))));
             result.orThrow("ForceTest with one log left, seed " + seed);
             assertTrue(!forced(result).isEmpty(), "nothing was forced, seed " + seed);
             keepsAllThatTheReachableHad(result, Set.of("c"));
@@ -211,7 +211,7 @@ class ForceTest {
             for (String who : List.of("a", "b", "c")) {
                 faults.add(at(600, new Fault.Crash(who, false, who.equals(last) ? 200 : -1)));
             }
-            faults.add(at(2_500, new Fault.Force(last, DURABLE, Force.IF_WEDGED)));
+            faults.add(at(2_500, new Fault.Force(last, DURABLE, Force.IF_BLOCKED)));
             SimResult result =
                     QuorumRuns.kept(Schedule.quiet(seed, 3).load(LOAD).faults(faults.toArray(new Schedule.Timed[0])));
             result.orThrow("ForceTest with the log of " + last + ", seed " + seed);
@@ -232,8 +232,8 @@ class ForceTest {
             SeededRandom random = new SeededRandom(seed);
             List<Schedule.Timed> faults = new ArrayList<>(List.of(
                     at(300, new Fault.Split(Set.of("a", "b"), 2_500)),
-                    at(2_000, new Fault.Force("a", DURABLE, Force.IF_WEDGED)),
-                    at(2_000 + seed % 10, new Fault.Force("c", DURABLE, Force.IF_WEDGED))));
+                    at(2_000, new Fault.Force("a", DURABLE, Force.IF_BLOCKED)),
+                    at(2_000 + seed % 10, new Fault.Force("c", DURABLE, Force.IF_BLOCKED))));
             for (String who : List.of("a", "b", "c")) {
                 faults.add(at(
                         random.between(2_800, 3_600),

@@ -136,8 +136,8 @@ class ReadsTest {
         }
 
         @Override
-        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
-            Bent bent = new Bent(sink, bug);
+        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+            Bent bent = new Bent(context, bug);
             Protocol machine = sound.create(settings, self, bent);
             return (Protocol) Proxy.newProxyInstance(
                     Protocol.class.getClassLoader(), new Class<?>[] {Protocol.class}, (proxy, method, arguments) -> {
@@ -155,20 +155,20 @@ class ReadsTest {
 
     /** What the machine does, with the bug. */
     private static final class Bent implements ProtocolContext {
-        private final ProtocolContext sink;
+        private final ProtocolContext context;
         private final Bug bug;
         private final Set<Long> open = new HashSet<>();
         private long last;
 
-        private Bent(ProtocolContext sink, Bug bug) {
-            this.sink = sink;
+        private Bent(ProtocolContext context, Bug bug) {
+            this.context = context;
             this.bug = bug;
         }
 
         boolean readIndex(Protocol machine, long token, long nowNanos) {
             boolean leads = "leader".equals(machine.statistics().get("quorum.role"));
             if (bug == Bug.ASKS_NOBODY || bug == Bug.LEADS_BY_ITS_OWN_WORD && leads) {
-                sink.readable(token, last);
+                context.readable(token, last);
                 return true;
             }
             open.add(token);
@@ -177,21 +177,21 @@ class ReadsTest {
 
         @Override
         public Channel.Offer send(MemberId to, Frame frame) {
-            return sink.send(to, frame);
+            return context.send(to, frame);
         }
 
         @Override
         public Frame frame() {
-            return sink.frame();
+            return context.frame();
         }
 
         @Override
         public void deliver(Block block, long firstIndex) {
             if (bug == Bug.ANSWERS_BEFORE_DELIVERY) {
-                open.forEach(token -> sink.readable(token, last));
+                open.forEach(token -> context.readable(token, last));
                 open.clear();
             }
-            sink.deliver(block, firstIndex);
+            context.deliver(block, firstIndex);
             last = Math.max(last, firstIndex);
         }
 
@@ -200,34 +200,34 @@ class ReadsTest {
             if (bug == Bug.FORGETS_AT_VIEWS) {
                 open.clear();
             }
-            sink.install(view);
+            context.install(view);
         }
 
         @Override
         public void excluded(String why) {
-            sink.excluded(why);
+            context.excluded(why);
         }
 
         @Override
         public void stalled(String why) {
-            sink.stalled(why);
+            context.stalled(why);
         }
 
         @Override
         public void collected(Tally tally) {
-            sink.collected(tally);
+            context.collected(tally);
         }
 
         @Override
         public void readable(long token, long index) {
             if (open.remove(token)) {
-                sink.readable(token, index);
+                context.readable(token, index);
             }
         }
 
         @Override
         public void complain(MemberId peer, String why) {
-            sink.complain(peer, why);
+            context.complain(peer, why);
         }
     }
 }

@@ -255,13 +255,13 @@ class JoinTest {
         cluster.startAll("a", "b", "c");
         CompletableFuture<Outcome<ByteBuffer>> opened = cluster.history("b").add("vote");
         cluster.network.await("the vote", opened::isDone);
-        long ballot = ((Outcome.Done<?>) opened.join()).receipt().index();
+        long voteId = ((Outcome.Done<?>) opened.join()).receipt().index();
         cluster.network.run(100);
 
         for (String name : List.of("a", "b", "c")) {
             assertEquals(
                     List.of("a", "b", "c"),
-                    cluster.history(name).tallies.get(ballot).values().stream()
+                    cluster.history(name).tallies.get(voteId).values().stream()
                             .sorted()
                             .toList());
         }

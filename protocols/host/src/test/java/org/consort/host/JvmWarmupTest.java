@@ -28,9 +28,9 @@ class JvmWarmupTest {
         public void validate(Settings settings, View view) {}
 
         @Override
-        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
+        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
             made.add(self);
-            return new Sequencer.Factory().create(settings, self, sink);
+            return new Sequencer.Factory().create(settings, self, context);
         }
     }
 
@@ -54,7 +54,7 @@ class JvmWarmupTest {
             public void validate(Settings settings, View view) {}
 
             @Override
-            public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
+            public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
                 throw new IllegalStateException("planted");
             }
         };

@@ -91,7 +91,7 @@ class MemberStatisticsTest {
         List<Message> heard = new ArrayList<>();
         cluster.group("a").listen(new GroupListener() {
             @Override
-            public boolean hearsMessages() {
+            public boolean wantsMessages() {
                 return false;
             }
 

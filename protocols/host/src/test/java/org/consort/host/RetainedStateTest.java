@@ -34,7 +34,7 @@ class RetainedStateTest {
         cluster.network.await("b looks for others", () -> b.stateDetail().contains("--force"));
         assertTrue(((HostedGroup) b).hasLastCopy());
 
-        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.changeStack(b.stack(), Force.IF_WEDGED));
+        CompletableFuture<Outcome<StackChangeResult>> outcome = Outcome.of(b.changeStack(b.stack(), Force.IF_BLOCKED));
         cluster.network.await("an outcome", outcome::isDone);
         assertTrue(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
         cluster.awaitTogether("b");
@@ -57,7 +57,7 @@ class RetainedStateTest {
             cluster.network.run(delay);
 
             CompletableFuture<Outcome<StackChangeResult>> outcome =
-                    Outcome.of(c.changeStack(c.stack(), Force.IF_WEDGED));
+                    Outcome.of(c.changeStack(c.stack(), Force.IF_BLOCKED));
             cluster.network.await("an outcome", outcome::isDone);
             assertFalse(outcome.join() instanceof Outcome.Done, () -> String.valueOf(outcome.join()));
             cluster.awaitTogether("a", "b", "c");
@@ -70,7 +70,7 @@ class RetainedStateTest {
         TestCluster cluster = withStateRetainedAtC();
         List<Path> files = cluster.divergenceFiles("c");
 
-        force(cluster, "d", Force.IF_WEDGED);
+        force(cluster, "d", Force.IF_BLOCKED);
         for (int i = 0; i < 20; i++) {
             cluster.submit("d", "new " + i);
         }
@@ -83,10 +83,10 @@ class RetainedStateTest {
         TestCluster cluster = withStateRetainedAtC();
         Group c = cluster.group("c");
         cluster.network.await("c looks for others", () -> c.stateDetail().contains("--force"));
-        force(cluster, "c", Force.IF_WEDGED);
+        force(cluster, "c", Force.IF_BLOCKED);
         cluster.submit("c", "later");
         List<Path> files = cluster.divergenceFiles("c");
-        force(cluster, "d", Force.IF_WEDGED);
+        force(cluster, "d", Force.IF_BLOCKED);
         force(cluster, "d", Force.EVEN_IF_ORDERING);
 
         assertSaves(cluster, files, "kept", "later");
@@ -108,7 +108,7 @@ class RetainedStateTest {
         cluster.kill("b");
         cluster.awaitTogether("d");
         List<Path> files = cluster.divergenceFiles("d");
-        force(cluster, "c", Force.IF_WEDGED);
+        force(cluster, "c", Force.IF_BLOCKED);
 
         assertSaves(cluster, files, "before d", "after d");
     }

@@ -53,17 +53,17 @@ public final class Sequencer implements Protocol {
         }
 
         @Override
-        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
+        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
             return new Sequencer(
                     self,
-                    sink,
+                    context,
                     (int) settings.number("window", 64, 1, 1 << 20),
                     settings.number("stops.after", Long.MAX_VALUE, 0, Long.MAX_VALUE));
         }
     }
 
     private final MemberId self;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private final int window;
     /** Index after which it orders nothing, as if it had a bug. */
     private final long stopsAfter;
@@ -82,19 +82,19 @@ public final class Sequencer implements Protocol {
     private boolean stopped;
     private boolean out;
 
-    Sequencer(MemberId self, ProtocolContext sink, int window, long stopsAfter) {
+    Sequencer(MemberId self, ProtocolContext context, int window, long stopsAfter) {
         this.self = self;
         this.sequencerView = new SequencerView(self);
-        this.sink = sink;
+        this.context = context;
         this.window = window;
         this.stopsAfter = stopsAfter;
     }
 
     @Override
-    public void start(EpochStart handover, long nowNanos) {
-        view = handover.view();
-        nextIndex = handover.nextIndex();
-        handover.pending().forEach(this::submit);
+    public void start(EpochStart epochStart, long nowNanos) {
+        view = epochStart.view();
+        nextIndex = epochStart.nextIndex();
+        epochStart.pending().forEach(this::submit);
     }
 
     private View view() {
@@ -142,7 +142,7 @@ public final class Sequencer implements Protocol {
     private void push(MemberId to) {
         ArrayDeque<ByteWriter> waiting = java.util.Objects.requireNonNull(unsent.get(to));
         while (!waiting.isEmpty()
-                && sink.send(to, sink.frame().putCopy(waiting.element().buffer())) != Offer.BUSY) {
+                && context.send(to, context.frame().putCopy(waiting.element().buffer())) != Offer.BUSY) {
             waiting.remove();
         }
     }
@@ -241,7 +241,7 @@ public final class Sequencer implements Protocol {
             }
         }
         lastOf.merge(origin, number, Math::max);
-        sink.deliver(new Block(origin, level, entries, slab, 0, bytes.length), atomic ? index : index - 1);
+        context.deliver(new Block(origin, level, entries, slab, 0, bytes.length), atomic ? index : index - 1);
     }
 
     private int ordinal() {
@@ -256,14 +256,14 @@ public final class Sequencer implements Protocol {
         log.add(new Record(index, record.toBytes()));
         if (!next.contains(self)) {
             out = true;
-            sink.excluded("a view without this member");
+            context.excluded("a view without this member");
             return;
         }
         view = next;
         nextIndex = index + 1;
         syncing = false;
         sequencerView.installed(next);
-        sink.install(next);
+        context.install(next);
         pending.forEach((number, block) -> later.add(() -> hand(number, block)));
     }
 
@@ -273,10 +273,10 @@ public final class Sequencer implements Protocol {
             return;
         }
         if (!sequencerView.mayGoOn(view())) {
-            sink.stalled("too few of the view can be reached");
+            context.stalled("too few of the view can be reached");
             return;
         }
-        sink.stalled("");
+        context.stalled("");
         syncing = true;
         synced.clear();
         ByteWriter ask = new ByteWriter().putByte(SYNC).putLong(nextIndex);

@@ -44,8 +44,8 @@ class StackChangeTest {
         }
 
         @Override
-        public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
-            return new Sequencer.Factory().create(new Settings("other", java.util.Map.of()), self, sink);
+        public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+            return new Sequencer.Factory().create(new Settings("other", java.util.Map.of()), self, context);
         }
     }
 
@@ -228,7 +228,7 @@ class StackChangeTest {
         assertEquals(Group.State.ACTIVE, cluster.group("b").state());
 
         CompletableFuture<Outcome<StackChangeResult>> forced =
-                Outcome.of(cluster.group(forcedAt).changeStack(NARROW, Force.IF_WEDGED));
+                Outcome.of(cluster.group(forcedAt).changeStack(NARROW, Force.IF_BLOCKED));
         cluster.network.await("an outcome", forced::isDone);
         assertInstanceOf(Outcome.Done.class, forced.join(), () -> String.valueOf(forced.join()));
         cluster.awaitTogether("a", "b", "c");

@@ -12,7 +12,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
@@ -267,15 +267,15 @@ final class TestTransport implements Transport {
             network.afterLatency(() -> now(() -> {
                 TestTransport target = reachable(to);
                 if (to.equals(address)) {
-                    handler.refused(to, Refusal.SELF, "this node");
+                    handler.refused(to, ConnectFailure.SELF, "this node");
                 } else if (network.isCut(address, to) || network.isCut(to, address)) {
-                    handler.refused(to, Refusal.SILENT, "no answer");
+                    handler.refused(to, ConnectFailure.SILENT, "no answer");
                 } else if (target == null) {
-                    handler.refused(to, Refusal.NOBODY, "refused");
+                    handler.refused(to, ConnectFailure.NOBODY, "refused");
                 } else if (network.isDenied(address, to)) {
-                    handler.refused(to, Refusal.DENIED, "it has another secret");
+                    handler.refused(to, ConnectFailure.DENIED, "it has another secret");
                 } else if (!target.channels.containsKey(request.group())) {
-                    handler.refused(to, Refusal.NO_SUCH_GROUP, "no such group");
+                    handler.refused(to, ConnectFailure.NO_SUCH_GROUP, "no such group");
                 } else {
                     handler.greeted(
                             to, target.channels.get(request.group()).request.self());
@@ -360,7 +360,7 @@ final class TestTransport implements Transport {
         }
 
         @Override
-        public CompletableFuture<Void> letGo() {
+        public CompletableFuture<Void> releaseSlabs() {
             CompletableFuture<Void> done = new CompletableFuture<>();
             network.afterLatency(() -> turn(() -> done.complete(null)));
             return done;

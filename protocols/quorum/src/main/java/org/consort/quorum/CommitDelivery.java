@@ -17,7 +17,7 @@ final class CommitDelivery {
     private final RaftLog log;
     private final DurableState durable;
     private final MemberStatus status;
-    private final GatedContext sink;
+    private final GatedContext host;
     private final SequenceNumbers broadcast = new SequenceNumbers();
     private final PendingBlocks pending;
     private final boolean resumed;
@@ -32,7 +32,7 @@ final class CommitDelivery {
         this.log = context.log();
         this.durable = context.durable();
         this.status = context.status();
-        this.sink = context.sink();
+        this.host = context.host();
         this.pending = pending;
         this.resumed = context.resumed();
         this.view = log.view();
@@ -102,14 +102,14 @@ final class CommitDelivery {
         boolean isFirst = !resumed && block.level() == Delivery.BEST_EFFORT && number > broadcast.of(origin);
         if (isFirst && origin < view.nextOrdinal()) {
             broadcast.set(origin, number);
-            sink.deliver(block, nextIndex - 1);
+            host.deliver(block, nextIndex - 1);
         }
     }
 
     /** Delivers everything that is committed. Returns true if there was anything. */
     boolean advance() {
         boolean any = false;
-        while (delivered < committed && !sink.isOut() && !sink.isOver()) {
+        while (delivered < committed && !host.isOut() && !host.isOver()) {
             LogEntry entry = log.at(++delivered);
             nextIndex = entry.nextIndex();
             any = true;
@@ -118,7 +118,7 @@ final class CommitDelivery {
             } else if (entry.content() instanceof EntryContent.ViewEntry viewEntry) {
                 enter(viewEntry.view());
             } else if (entry.content() instanceof EntryContent.EpochEnd end) {
-                sink.resumed(end.view());
+                host.resumed(end.view());
             }
         }
         return any;
@@ -127,9 +127,9 @@ final class CommitDelivery {
     private void deliver(LogEntry entry, EntryContent.BlockEntry blockEntry) {
         Block block = blockEntry.block();
         if (block.level() == Delivery.ATOMIC) {
-            sink.deliver(block, entry.index());
+            host.deliver(block, entry.index());
         } else if (block.level() == Delivery.RELIABLE) {
-            sink.deliver(block, entry.index() - 1);
+            host.deliver(block, entry.index() - 1);
         }
         if (block.origin() == ordinal) {
             pending.committed(blockEntry.number());
@@ -146,12 +146,12 @@ final class CommitDelivery {
         }
         view = next;
         if (next.contains(self)) {
-            sink.install(next);
+            host.install(next);
             for (long position = delivered + 1; position <= log.last(); position++) {
                 seen(log.at(position));
             }
         } else {
-            sink.excluded(leaves ? LEFT : LEFT_OUT);
+            host.excluded(leaves ? LEFT : LEFT_OUT);
         }
     }
 }

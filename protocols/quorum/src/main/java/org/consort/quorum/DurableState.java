@@ -29,7 +29,7 @@ final class DurableState {
         }
     }
 
-    private final GatedContext sink;
+    private final GatedContext host;
     private final boolean durable;
     private final Frame record = new Frame();
     private final Deque<Due> due = new ArrayDeque<>();
@@ -45,8 +45,8 @@ final class DurableState {
     private boolean dirty;
     private String trouble = "";
 
-    DurableState(GatedContext sink, boolean durable) {
-        this.sink = sink;
+    DurableState(GatedContext host, boolean durable) {
+        this.host = host;
         this.durable = durable;
     }
 
@@ -143,7 +143,7 @@ final class DurableState {
         }
         if (dirty) {
             dirty = false;
-            due.add(new Due(sink.sync(), termChanges, last, bytes));
+            due.add(new Due(host.sync(), termChanges, last, bytes));
         }
     }
 
@@ -164,7 +164,7 @@ final class DurableState {
 
     private void put() {
         bytes += record.length();
-        sink.store(record);
+        host.store(record);
         dirty = true;
     }
 }

@@ -181,7 +181,7 @@ final class FrameHandler {
         in.atEnd();
         if (viewNumber > machine.delivery.view().number()) {
             boolean leaves = machine.status.isLeaving(context.self());
-            context.sink().excluded(leaves ? CommitDelivery.LEFT : CommitDelivery.LEFT_OUT);
+            context.host().excluded(leaves ? CommitDelivery.LEFT : CommitDelivery.LEFT_OUT);
         }
     }
 

@@ -149,7 +149,7 @@ final class Leader implements VotePredicate {
      * leadership. If none has, the other one joins again.
      */
     private void giveWay(MemberId to, String what) {
-        context.sink()
+        context.host()
                 .complain(
                         to,
                         "it " + what + ", but the leader has the log only from "
@@ -358,7 +358,7 @@ final class Leader implements VotePredicate {
     private boolean send(Progress other, AppendEntries.Marks marks) {
         Frame frame = context.sender().begin(MessageKind.APPEND);
         int entries = AppendEntries.write(frame, log, other, marks);
-        Channel.Offer offer = context.sink().send(other.id(), frame);
+        Channel.Offer offer = context.host().send(other.id(), frame);
         if (offer != Channel.Offer.ACCEPTED) {
             other.failed(offer == Channel.Offer.BUSY);
             return false;
@@ -434,7 +434,7 @@ final class Leader implements VotePredicate {
                         && log.view().contains(other.id()),
                 context.settings().timeoutBeats());
         if (stuck != null) {
-            context.sink()
+            context.host()
                     .complain(
                             stuck.id(),
                             "it is not acknowledging entries, and " + log.bytes()

@@ -10,23 +10,23 @@ import org.consort.spi.transport.Channel;
 /** Sends the short messages. A lost message is repeated by the member that still needs it. */
 final class MessageSender {
 
-    private final GatedContext sink;
+    private final GatedContext host;
     private final TermState term;
     private final long line;
 
-    MessageSender(GatedContext sink, TermState term, long line) {
-        this.sink = sink;
+    MessageSender(GatedContext host, TermState term, long line) {
+        this.host = host;
         this.term = term;
         this.line = line;
     }
 
     /** A new frame of this kind, with its header. */
     Frame begin(int kind) {
-        return sink.frame().putByte(kind).putLong(line).putLong(term.number());
+        return host.frame().putByte(kind).putLong(line).putLong(term.number());
     }
 
     boolean send(MemberId to, Frame frame) {
-        return sink.send(to, frame) == Channel.Offer.ACCEPTED;
+        return host.send(to, frame) == Channel.Offer.ACCEPTED;
     }
 
     boolean isOf(long otherLine) {

@@ -51,7 +51,7 @@ public final class QuorumFactory implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
-        return new QuorumProtocol(QuorumSettings.of(settings), self, sink);
+    public Protocol create(Settings settings, MemberId self, ProtocolContext host) {
+        return new QuorumProtocol(QuorumSettings.of(settings), self, host);
     }
 }

@@ -23,36 +23,36 @@ final class QuorumProtocol implements Protocol {
 
     private final QuorumSettings settings;
     private final MemberId self;
-    private final GatedContext sink;
+    private final GatedContext host;
     private final RecoveredState recovered = new RecoveredState();
     private @Nullable RaftMachine machine;
     private @Nullable FrameHandler frameHandler;
 
-    QuorumProtocol(QuorumSettings settings, MemberId self, ProtocolContext sink) {
+    QuorumProtocol(QuorumSettings settings, MemberId self, ProtocolContext host) {
         this.settings = settings;
         this.self = self;
-        this.sink = new GatedContext(sink);
+        this.host = new GatedContext(host);
     }
 
     @Override
-    public void start(EpochStart handover, long nowNanos) {
-        begin(new RaftMachine(new RaftMachine.MachineContext(settings, self, sink), handover), handover, nowNanos);
+    public void start(EpochStart epochStart, long nowNanos) {
+        begin(new RaftMachine(new RaftMachine.MachineContext(settings, self, host), epochStart), epochStart, nowNanos);
     }
 
-    private void begin(RaftMachine made, EpochStart handover, long nowNanos) {
+    private void begin(RaftMachine made, EpochStart epochStart, long nowNanos) {
         machine = made;
         frameHandler = new FrameHandler(made);
-        made.begin(handover.pending(), nowNanos);
+        made.begin(epochStart.pending(), nowNanos);
     }
 
     @Override
     public boolean checkpoint() {
-        return !sink.isOut() && machine().checkpoint();
+        return !host.isOut() && machine().checkpoint();
     }
 
     @Override
     public void stored(long token, long nowNanos) {
-        if (!sink.isOut()) {
+        if (!host.isOut()) {
             machine().stored(token);
             machine().turn(nowNanos);
         }
@@ -60,7 +60,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public void diskFails(String why, long nowNanos) {
-        if (!sink.isOut()) {
+        if (!host.isOut()) {
             machine().diskFails(why);
             machine().turn(nowNanos);
         }
@@ -72,10 +72,10 @@ final class QuorumProtocol implements Protocol {
     }
 
     @Override
-    public void resume(EpochStart handover, long nowNanos) {
+    public void resume(EpochStart epochStart, long nowNanos) {
         begin(
-                RaftMachine.resumed(new RaftMachine.MachineContext(settings, self, sink), handover, recovered),
-                handover,
+                RaftMachine.resumed(new RaftMachine.MachineContext(settings, self, host), epochStart, recovered),
+                epochStart,
                 nowNanos);
         recovered.release();
     }
@@ -87,7 +87,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public boolean accepts() {
-        return machine != null && !sink.isShut() && machine.accepts();
+        return machine != null && !host.isShut() && machine.accepts();
     }
 
     @Override
@@ -98,7 +98,7 @@ final class QuorumProtocol implements Protocol {
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         FrameHandler handler = frameHandler;
-        if (handler != null && !sink.isOut()) {
+        if (handler != null && !host.isOut()) {
             handler.frame(machine().known(from), new ByteReader(slab, offset, length), nowNanos);
             machine().turn(nowNanos);
         }
@@ -106,7 +106,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public void linkUp(MemberId peer, long nowNanos) {
-        if (!sink.isOut()) {
+        if (!host.isOut()) {
             machine().linkUp(machine().known(peer));
             machine().turn(nowNanos);
         }
@@ -114,7 +114,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public void linkDown(MemberId peer, long nowNanos) {
-        if (!sink.isOut()) {
+        if (!host.isOut()) {
             machine().linkDown(machine().known(peer));
         }
     }
@@ -151,7 +151,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public boolean readIndex(long token, long nowNanos) {
-        return !sink.isShut() && machine().read(token, nowNanos);
+        return !host.isShut() && machine().read(token, nowNanos);
     }
 
     @Override
@@ -161,12 +161,12 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public long nextDeadlineNanos() {
-        return machine == null || sink.isOut() ? Long.MAX_VALUE : machine.nextDeadlineNanos();
+        return machine == null || host.isOut() ? Long.MAX_VALUE : machine.nextDeadlineNanos();
     }
 
     @Override
     public void burstEnd(long nowNanos) {
-        if (machine != null && !sink.isOut()) {
+        if (machine != null && !host.isOut()) {
             machine.turn(nowNanos);
             machine.burstEnd(nowNanos);
         }
@@ -174,7 +174,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public List<Block> stop() {
-        sink.shut();
+        host.shut();
         return machine().pendingBlocks.undelivered();
     }
 
@@ -185,7 +185,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public void close() {
-        sink.end();
+        host.end();
         recovered.release();
         if (machine != null) {
             machine.close();

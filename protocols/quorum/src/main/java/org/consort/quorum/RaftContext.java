@@ -14,7 +14,7 @@ record RaftContext(
         MemberId self,
         int ordinal,
         QuorumSettings settings,
-        GatedContext sink,
+        GatedContext host,
         RaftLog log,
         TermState term,
         MemberStatus status,

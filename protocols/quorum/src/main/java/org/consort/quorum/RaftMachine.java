@@ -38,28 +38,28 @@ final class RaftMachine {
     private long leaveDueNanos = Long.MIN_VALUE;
     private long readDueNanos = Long.MAX_VALUE;
 
-    /** The member to which a machine belongs, its settings, and its sink. */
-    record MachineContext(QuorumSettings settings, MemberId self, GatedContext sink) {}
+    /** The member to which a machine belongs, its settings, and its host. */
+    record MachineContext(QuorumSettings settings, MemberId self, GatedContext host) {}
 
     /** Creates a machine that starts without earlier state. */
-    RaftMachine(MachineContext machineContext, EpochStart handover) {
-        this(machineContext, handover, baseOf(handover), false);
+    RaftMachine(MachineContext machineContext, EpochStart epochStart) {
+        this(machineContext, epochStart, baseOf(epochStart), false);
     }
 
-    private RaftMachine(MachineContext machineContext, EpochStart handover, LogBase base, boolean resumed) {
+    private RaftMachine(MachineContext machineContext, EpochStart epochStart, LogBase base, boolean resumed) {
         QuorumSettings settings = machineContext.settings();
         MemberId self = machineContext.self();
-        GatedContext sink = machineContext.sink();
-        View view = handover.view();
+        GatedContext host = machineContext.host();
+        View view = epochStart.view();
         int ordinal = view.members().get(view.rankOf(self)).ordinal();
-        durable = new DurableState(sink, settings.isDurable());
+        durable = new DurableState(host, settings.isDurable());
         log = new RaftLog(base, durable);
         term = new TermState();
         status = new MemberStatus();
-        MessageSender sender = new MessageSender(sink, term, view.line());
+        MessageSender sender = new MessageSender(host, term, view.line());
         Quorum quorum = new Quorum(view, status, settings.isDurable());
-        context = new RaftContext(self, ordinal, settings, sink, log, term, status, quorum, sender, durable, resumed);
-        sink.mute(!durable.isBegun() && !base.isUnknown());
+        context = new RaftContext(self, ordinal, settings, host, log, term, status, quorum, sender, durable, resumed);
+        host.mute(!durable.isBegun() && !base.isUnknown());
         pendingBlocks = new PendingBlocks(ordinal, log, sender);
         delivery = new CommitDelivery(context, pendingBlocks);
         follower = new Follower(context, pendingBlocks, delivery);
@@ -70,14 +70,14 @@ final class RaftMachine {
     }
 
     /** Creates a machine that continues from what an earlier process of its member had on disk. */
-    static RaftMachine resumed(MachineContext machineContext, EpochStart handover, RecoveredState recovered) {
-        Optional<LogRecords.Head> head = recovered.head(handover);
+    static RaftMachine resumed(MachineContext machineContext, EpochStart epochStart, RecoveredState recovered) {
+        Optional<LogRecords.Head> head = recovered.head(epochStart);
         RaftMachine made = new RaftMachine(
-                machineContext, handover, head.map(LogRecords.Head::base).orElse(baseOf(handover)), true);
+                machineContext, epochStart, head.map(LogRecords.Head::base).orElse(baseOf(epochStart)), true);
         if (head.isPresent()) {
             made.log.begin(head.get().base(), head.get().numbers());
-            recovered.replay(made.log, made.term, handover.view());
-            made.delivery.stand(head.get().delivered(), head.get().nextIndex(), handover.view());
+            recovered.replay(made.log, made.term, epochStart.view());
+            made.delivery.stand(head.get().delivered(), head.get().nextIndex(), epochStart.view());
             made.durable.goOn(made.term, made.log.last());
         }
         return made;
@@ -87,11 +87,11 @@ final class RaftMachine {
      * All members of a new group, or of a new epoch, start with the same base, and all of them vote. A joiner starts
      * right after its view, and learns the rest of its base from the leader.
      */
-    private static LogBase baseOf(EpochStart handover) {
-        View view = handover.view();
-        return handover.joins()
-                ? new LogBase(-1, 0, handover.nextIndex(), view, VoterConfiguration.NONE)
-                : new LogBase(0, 0, handover.nextIndex(), view, VoterConfiguration.of(view));
+    private static LogBase baseOf(EpochStart epochStart) {
+        View view = epochStart.view();
+        return epochStart.joins()
+                ? new LogBase(-1, 0, epochStart.nextIndex(), view, VoterConfiguration.NONE)
+                : new LogBase(0, 0, epochStart.nextIndex(), view, VoterConfiguration.of(view));
     }
 
     void begin(List<Block> pending, long nowNanos) {
@@ -173,7 +173,7 @@ final class RaftMachine {
     /** Everything that was stored before this sync is stable. */
     void stored(long token) {
         durable.stored(token);
-        context.sink().mute(!durable.isBegun());
+        context.host().mute(!durable.isBegun());
         Leader now = leader;
         if (now != null) {
             now.stored();
@@ -201,7 +201,7 @@ final class RaftMachine {
 
     /** Called after every input: runs until nothing more follows from it. */
     void turn(long nowNanos) {
-        if (context.sink().isOut()) {
+        if (context.host().isOut()) {
             return;
         }
         election.turn(nowNanos);
@@ -213,10 +213,10 @@ final class RaftMachine {
         }
         pendingBlocks.handUp(delivery);
         boolean more = true;
-        while (more && !context.sink().isOut()) {
+        while (more && !context.host().isOut()) {
             more = lead(nowNanos) | delivery.advance();
         }
-        if (!context.sink().isOut()) {
+        if (!context.host().isOut()) {
             goIfAlone();
             readAgain(nowNanos);
             stall.look(follower.leaderIsStuck(), obstacle(), nowNanos);
@@ -346,7 +346,7 @@ final class RaftMachine {
 
     private void goIfAlone() {
         if (leaving && delivery.view().size() == 1 && log.view().size() == 1) {
-            context.sink().excluded("this member left as the last member");
+            context.host().excluded("this member left as the last member");
         }
     }
 

@@ -114,7 +114,7 @@ final class ReadIndex {
             Asked asked = each.next();
             if (asked.position >= 0 && asked.position <= delivery.delivered()) {
                 each.remove();
-                context.sink().readable(asked.token, delivery.lastIndex());
+                context.host().readable(asked.token, delivery.lastIndex());
             }
         }
     }

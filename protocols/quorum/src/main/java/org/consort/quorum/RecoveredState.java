@@ -22,15 +22,15 @@ final class RecoveredState {
     }
 
     /** The first head: where the log begins; empty if nothing was recovered. */
-    Optional<LogRecords.Head> head(EpochStart handover) {
+    Optional<LogRecords.Head> head(EpochStart epochStart) {
         if (records.isEmpty()) {
             return Optional.empty();
         }
         ByteReader in = reader(records.get(0));
         in.check(in.getByte() == LogRecords.HEAD, "the records don't begin with a head");
         LogRecords.readTerm(in, new TermState());
-        LogRecords.Head head = LogRecords.readHead(in, handover.view());
-        in.check(head.nextIndex() == handover.nextIndex(), "the head belongs to another snapshot");
+        LogRecords.Head head = LogRecords.readHead(in, epochStart.view());
+        in.check(head.nextIndex() == epochStart.nextIndex(), "the head belongs to another snapshot");
         return Optional.of(head);
     }
 

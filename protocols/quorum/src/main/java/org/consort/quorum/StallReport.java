@@ -36,7 +36,7 @@ final class StallReport implements VotePredicate {
         }
         boolean follows = context.term().hasLeader() && !context.term().isLeading();
         why = follows ? ofLeader(leaderIsStuck) : ofDisk(why(obstacle, nowNanos));
-        context.sink().stalled(why);
+        context.host().stalled(why);
     }
 
     /** True if a voter is neither suspected nor dead. */

@@ -112,9 +112,9 @@ class DurableTest {
     private Protocol machine = make(B, host);
     private long now;
 
-    private static Protocol make(MemberId self, ProtocolContext sink) {
+    private static Protocol make(MemberId self, ProtocolContext host) {
         Settings settings = new Settings("protocol quorum", Map.of("storage", "durable"));
-        return new QuorumFactory().create(settings, self, sink);
+        return new QuorumFactory().create(settings, self, host);
     }
 
     private static Member member(int ordinal, MemberId id) {

@@ -41,15 +41,15 @@ final class ReadIndex {
 
     private static final long UNKNOWN = -1;
 
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private final Deque<Long> waiting = new ArrayDeque<>();
     private final Deque<Question> answered = new ArrayDeque<>();
     private @Nullable Question open;
     private long rounds;
     private int tokens;
 
-    ReadIndex(ProtocolContext sink) {
-        this.sink = sink;
+    ReadIndex(ProtocolContext context) {
+        this.context = context;
     }
 
     /** This member wants to read. Returns false if too many reads are waiting. */
@@ -163,7 +163,7 @@ final class ReadIndex {
         while (!answered.isEmpty() && answered.peek().number <= log.delivered()) {
             for (long token : answered.remove().tokens) {
                 tokens--;
-                sink.readable(token, log.nextIndex() - 1);
+                context.readable(token, log.nextIndex() - 1);
             }
         }
     }

@@ -63,7 +63,7 @@ public final class RingFactory implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
-        return new RingProtocol(RingSettings.of(settings), self, sink);
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+        return new RingProtocol(RingSettings.of(settings), self, context);
     }
 }

@@ -28,36 +28,36 @@ final class RingProtocol implements Protocol {
 
     private final RingSettings settings;
     private final MemberId self;
-    private final GatedContext sink;
+    private final GatedContext context;
     private final MemberStatus status = new MemberStatus();
     private final ReadIndex reads;
     private @Nullable RingView ring;
     private @Nullable RingView previous;
     private @Nullable LeavingMember leaving;
 
-    RingProtocol(RingSettings settings, MemberId self, ProtocolContext sink) {
+    RingProtocol(RingSettings settings, MemberId self, ProtocolContext context) {
         this.settings = settings;
         this.self = self;
-        this.sink = new GatedContext(sink);
-        this.reads = new ReadIndex(this.sink);
+        this.context = new GatedContext(context);
+        this.reads = new ReadIndex(this.context);
     }
 
     @Override
-    public void start(EpochStart handover, long nowNanos) {
-        RingTopology topology = RingTopology.of(handover.view(), self, settings.resilience());
+    public void start(EpochStart epochStart, long nowNanos) {
+        RingTopology topology = RingTopology.of(epochStart.view(), self, settings.resilience());
         RingView first =
-                new RingView(topology, handover.nextIndex(), new RingView.Shared(settings, status, reads, sink));
+                new RingView(topology, epochStart.nextIndex(), new RingView.Shared(settings, status, reads, context));
         ring = first;
-        status.enter(handover.view());
-        handover.pending().forEach(block -> block.slab().retain());
-        first.enter(handover.pending(), nowNanos);
+        status.enter(epochStart.view());
+        epochStart.pending().forEach(block -> block.slab().retain());
+        first.enter(epochStart.pending(), nowNanos);
     }
 
     @Override
     public boolean accepts() {
         return isRunning()
                 && leaving == null
-                && !sink.isShut()
+                && !context.isShut()
                 && current().log().hasRoom(settings.windowBytes());
     }
 
@@ -72,7 +72,7 @@ final class RingProtocol implements Protocol {
         int kind = in.getByte();
         MessageKind of = MessageKind.read(in);
         RingView now = current();
-        if (sink.isOut()) {
+        if (context.isOut()) {
             // The last delivered entry may have taken this member into the next epoch. Then it is still running, and
             // others may wait for its answer.
             if (of.isOf(now.view()) && now.view().contains(from)) {
@@ -102,7 +102,7 @@ final class RingProtocol implements Protocol {
 
     @Override
     public void linkUp(MemberId peer, long nowNanos) {
-        if (!sink.isOut()) {
+        if (!context.isOut()) {
             current().linkUp(peer, nowNanos);
             turn(nowNanos);
         }
@@ -110,7 +110,7 @@ final class RingProtocol implements Protocol {
 
     @Override
     public void linkDown(MemberId peer, long nowNanos) {
-        if (!sink.isOut()) {
+        if (!context.isOut()) {
             current().linkDown(peer, nowNanos);
         }
     }
@@ -158,7 +158,7 @@ final class RingProtocol implements Protocol {
 
     @Override
     public boolean readIndex(long token, long nowNanos) {
-        return isRunning() && leaving == null && !sink.isShut() && reads.ask(token);
+        return isRunning() && leaving == null && !context.isShut() && reads.ask(token);
     }
 
     @Override
@@ -176,7 +176,7 @@ final class RingProtocol implements Protocol {
 
     @Override
     public void burstEnd(long nowNanos) {
-        if (!sink.isOut()) {
+        if (!context.isOut()) {
             turn(nowNanos);
         }
         if (isRunning() && leaving == null) {
@@ -186,7 +186,7 @@ final class RingProtocol implements Protocol {
 
     @Override
     public List<Block> stop() {
-        sink.shut();
+        context.shut();
         return current().log().ownUndelivered();
     }
 
@@ -197,7 +197,7 @@ final class RingProtocol implements Protocol {
 
     @Override
     public void close() {
-        sink.end();
+        context.end();
         if (ring != null) {
             ring.log().clear();
         }
@@ -259,8 +259,8 @@ final class RingProtocol implements Protocol {
         ring = next;
         status.enter(next.view());
         reads.enter();
-        sink.install(next.view());
-        sink.stalled("");
+        context.install(next.view());
+        context.stalled("");
         next.enter(pending, nowNanos);
     }
 
@@ -274,7 +274,7 @@ final class RingProtocol implements Protocol {
         } else if (last.coordinator().hasSettled()) {
             // From here on, this member does not act for the group any more: it must not admit joiners, or make another
             // line give way to its own.
-            sink.stalled(LEFT_OUT);
+            context.stalled(LEFT_OUT);
             leaving = new LeavingMember(last, settled, status, nowNanos);
         } else {
             exclude(LEFT_OUT);
@@ -289,7 +289,7 @@ final class RingProtocol implements Protocol {
                 && of.number() < now.view().number()
                 && !now.view().contains(from)
                 && Straggler.asks(kind)) {
-            sink.send(from, of.begin(sink.frame(), MessageKind.OUTDATED));
+            context.send(from, of.begin(context.frame(), MessageKind.OUTDATED));
         }
     }
 
@@ -313,7 +313,7 @@ final class RingProtocol implements Protocol {
     }
 
     private void exclude(String why) {
-        sink.excluded(why);
+        context.excluded(why);
     }
 
     private void forgetPrevious() {
@@ -324,7 +324,7 @@ final class RingProtocol implements Protocol {
     }
 
     private boolean isRunning() {
-        return ring != null && !sink.isOut();
+        return ring != null && !context.isOut();
     }
 
     private RingView current() {

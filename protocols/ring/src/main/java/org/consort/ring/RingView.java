@@ -22,7 +22,7 @@ final class RingView {
 
     private final RingTopology topology;
     private final MemberStatus status;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private final ViewChangeSender sender;
     private final ViewLog log;
     private final DataFrame data;
@@ -44,24 +44,24 @@ final class RingView {
     private long frozenNanos = Long.MAX_VALUE;
 
     /** What all views of one protocol instance share. */
-    record Shared(RingSettings settings, MemberStatus status, ReadIndex reads, ProtocolContext sink) {}
+    record Shared(RingSettings settings, MemberStatus status, ReadIndex reads, ProtocolContext context) {}
 
     RingView(RingTopology topology, long nextIndex, Shared shared) {
         this.topology = topology;
         this.shared = shared;
         status = shared.status();
         reads = shared.reads();
-        sink = shared.sink();
-        sender = new ViewChangeSender(topology, sink);
-        log = new ViewLog(topology, nextIndex, sink);
+        context = shared.context();
+        sender = new ViewChangeSender(topology, context);
+        log = new ViewLog(topology, nextIndex, context);
         data = new DataFrame(log);
-        successor = new SuccessorSender(log, sink, MessageKind.of(topology.view()));
-        handshake = new SuccessorHandshake(successor, topology, sink);
-        collector = new VoteCollector(topology, sink);
+        successor = new SuccessorSender(log, context, MessageKind.of(topology.view()));
+        handshake = new SuccessorHandshake(successor, topology, context);
+        collector = new VoteCollector(topology, context);
         acceptor = new ViewChangeAcceptor(log, sender, status);
         coordinator = new ViewChangeCoordinator(
-                acceptor, topology, status, sender, sink, shared.settings().resilience());
-        stranded = new StrandedMember(acceptor, topology, status, sink);
+                acceptor, topology, status, sender, context, shared.settings().resilience());
+        stranded = new StrandedMember(acceptor, topology, status, context);
     }
 
     View view() {
@@ -277,7 +277,7 @@ final class RingView {
         }
         frozenNanos = Math.min(frozenNanos, nowNanos);
         if (nowNanos - frozenNanos > STALL_NANOS) {
-            sink.stalled("view " + view().number() + " can't be ended yet; waiting for "
+            context.stalled("view " + view().number() + " can't be ended yet; waiting for "
                     + topology.id(candidate).name() + " to form the next one");
         }
     }

@@ -16,14 +16,14 @@ final class StrandedMember {
     private final ViewChangeAcceptor acceptor;
     private final RingTopology ring;
     private final MemberStatus status;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private long sinceNanos = Long.MAX_VALUE;
 
-    StrandedMember(ViewChangeAcceptor acceptor, RingTopology ring, MemberStatus status, ProtocolContext sink) {
+    StrandedMember(ViewChangeAcceptor acceptor, RingTopology ring, MemberStatus status, ProtocolContext context) {
         this.acceptor = acceptor;
         this.ring = ring;
         this.status = status;
-        this.sink = sink;
+        this.context = context;
     }
 
     /** True if this member has given up the decision, and must end the view in another way. */
@@ -38,7 +38,7 @@ final class StrandedMember {
             return true;
         }
         if (nowNanos - sinceNanos > TIMEOUT_NANOS) {
-            sink.stalled("view " + ring.view().number()
+            context.stalled("view " + ring.view().number()
                     + " has ended, but this member lacks blocks that it delivered; waiting for a member that has them");
         }
         return false;

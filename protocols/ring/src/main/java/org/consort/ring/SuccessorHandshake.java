@@ -24,7 +24,7 @@ final class SuccessorHandshake {
 
     private final SuccessorSender successor;
     private final RingTopology ring;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private boolean hasEntered;
     private long patientFromNanos;
     private long dueNanos;
@@ -34,10 +34,10 @@ final class SuccessorHandshake {
     private long complainUntilNanos = Long.MIN_VALUE;
     private long complainAgainNanos;
 
-    SuccessorHandshake(SuccessorSender successor, RingTopology ring, ProtocolContext sink) {
+    SuccessorHandshake(SuccessorSender successor, RingTopology ring, ProtocolContext context) {
         this.successor = successor;
         this.ring = ring;
-        this.sink = sink;
+        this.context = context;
     }
 
     /** This member has entered the view. */
@@ -81,7 +81,7 @@ final class SuccessorHandshake {
 
     private void complainOfUselessLinks(long nowNanos) {
         complainAgainNanos = nowNanos + SAY_AGAIN_NANOS;
-        sink.complain(
+        context.complain(
                 ring.successorId(),
                 "it answers, but receives no data; the network between the two may drop large packets (check the MTU)");
     }
@@ -104,7 +104,7 @@ final class SuccessorHandshake {
         successor.askAgain();
         if (nowNanos - patientFromNanos > ENTRY_TIMEOUT_NANOS) {
             patientFromNanos = nowNanos;
-            sink.complain(
+            context.complain(
                     ring.successorId(), "it has not entered view " + ring.view().number());
         }
     }

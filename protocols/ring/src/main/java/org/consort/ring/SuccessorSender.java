@@ -23,7 +23,7 @@ final class SuccessorSender {
 
     private final ViewLog log;
     private final RingTopology ring;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private final MessageKind wire;
     private final long[] begunSeq;
     private final long[] sentSeq;
@@ -36,10 +36,10 @@ final class SuccessorSender {
     private int session;
     private long resentBlocks;
 
-    SuccessorSender(ViewLog log, ProtocolContext sink, MessageKind wire) {
+    SuccessorSender(ViewLog log, ProtocolContext context, MessageKind wire) {
         this.log = log;
         this.ring = log.ring();
-        this.sink = sink;
+        this.context = context;
         this.wire = wire;
         begunSeq = new long[ring.size()];
         sentSeq = new long[ring.size()];
@@ -62,8 +62,9 @@ final class SuccessorSender {
 
     /** Repeats the question. */
     void askAgain() {
-        sink.send(
-                ring.successorId(), wire.begin(sink.frame(), MessageKind.HELLO).putInt(session));
+        context.send(
+                ring.successorId(),
+                wire.begin(context.frame(), MessageKind.HELLO).putInt(session));
     }
 
     /**
@@ -144,11 +145,11 @@ final class SuccessorSender {
     }
 
     private boolean sendOne() {
-        Frame frame = wire.begin(sink.frame(), MessageKind.DATA);
+        Frame frame = wire.begin(context.frame(), MessageKind.DATA);
         frame.putLong(log.stable()).putLong(log.everywhere());
         long lastNumber = putRanges(frame);
         int nextTurn = putBlocks(frame);
-        if (sink.send(ring.successorId(), frame) != Channel.Offer.ACCEPTED) {
+        if (context.send(ring.successorId(), frame) != Channel.Offer.ACCEPTED) {
             return false;
         }
         sentStable = log.stable();

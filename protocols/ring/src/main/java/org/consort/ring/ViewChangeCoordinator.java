@@ -30,7 +30,7 @@ final class ViewChangeCoordinator {
     private final RingTopology ring;
     private final MemberStatus status;
     private final ViewChangeSender sender;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private final int resilience;
     private final Map<Integer, FlushReport> reports = new HashMap<>();
     private final BitSet accepts = new BitSet();
@@ -55,13 +55,13 @@ final class ViewChangeCoordinator {
             RingTopology ring,
             MemberStatus status,
             ViewChangeSender sender,
-            ProtocolContext sink,
+            ProtocolContext context,
             int resilience) {
         this.acceptor = acceptor;
         this.ring = ring;
         this.status = status;
         this.sender = sender;
-        this.sink = sink;
+        this.context = context;
         this.resilience = resilience;
     }
 
@@ -268,7 +268,7 @@ final class ViewChangeCoordinator {
             beganNanos = nowNanos;
             for (int rank = due.nextSetBit(0); rank >= 0; rank = due.nextSetBit(rank + 1)) {
                 if (rank != ring.self()) {
-                    sink.complain(ring.id(rank), "it did not answer during a view change");
+                    context.complain(ring.id(rank), "it did not answer during a view change");
                 }
             }
         }
@@ -448,7 +448,7 @@ final class ViewChangeCoordinator {
                 + (dead.isEmpty()
                         ? ""
                         : "; " + dead + " have crashed, and may have continued without the others before");
-        sink.stalled(why);
+        context.stalled(why);
     }
 
     /** The members that are missing, and have not died in contact: the dead ones, or those that may return. */

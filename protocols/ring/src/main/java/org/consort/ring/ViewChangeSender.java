@@ -15,12 +15,12 @@ import org.consort.spi.transport.Channel;
 final class ViewChangeSender {
 
     private final RingTopology ring;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private final MessageKind wire;
 
-    ViewChangeSender(RingTopology ring, ProtocolContext sink) {
+    ViewChangeSender(RingTopology ring, ProtocolContext context) {
         this.ring = ring;
-        this.sink = sink;
+        this.context = context;
         this.wire = MessageKind.of(ring.view());
     }
 
@@ -51,11 +51,11 @@ final class ViewChangeSender {
     }
 
     void read(int to, long round) {
-        send(to, wire.begin(sink.frame(), MessageKind.READ).putLong(round));
+        send(to, wire.begin(context.frame(), MessageKind.READ).putLong(round));
     }
 
     void running(int to, long round, long covered) {
-        send(to, wire.begin(sink.frame(), MessageKind.RUNNING).putLong(round).putLong(covered));
+        send(to, wire.begin(context.frame(), MessageKind.RUNNING).putLong(round).putLong(covered));
     }
 
     void flush(int to, Ballot ballot) {
@@ -97,12 +97,12 @@ final class ViewChangeSender {
                 leftOut.add(id);
             }
         }
-        return leftOut.isEmpty() || sink.leavesOut(leftOut);
+        return leftOut.isEmpty() || context.leavesOut(leftOut);
     }
 
     /** Tells a leaving member that it may stop. */
     void dismiss(MemberId leaver) {
-        sink.send(leaver, wire.begin(sink.frame(), MessageKind.OUTDATED));
+        context.send(leaver, wire.begin(context.frame(), MessageKind.OUTDATED));
     }
 
     void refuse(int to, Ballot promised) {
@@ -110,9 +110,9 @@ final class ViewChangeSender {
     }
 
     void install(MemberId to, ViewProposal settled) {
-        Frame frame = wire.begin(sink.frame(), MessageKind.INSTALL);
+        Frame frame = wire.begin(context.frame(), MessageKind.INSTALL);
         settled.write(frame);
-        sink.send(to, frame);
+        context.send(to, frame);
     }
 
     /** Tells a member how the view ended, and asks it whether it knows. */
@@ -122,11 +122,11 @@ final class ViewChangeSender {
     }
 
     void query(MemberId to) {
-        sink.send(to, wire.begin(sink.frame(), MessageKind.QUERY));
+        context.send(to, wire.begin(context.frame(), MessageKind.QUERY));
     }
 
     void fetch(int to, MissingBlocks missing) {
-        Frame frame = wire.begin(sink.frame(), MessageKind.FETCH);
+        Frame frame = wire.begin(context.frame(), MessageKind.FETCH);
         missing.write(frame);
         send(to, frame);
     }
@@ -136,7 +136,7 @@ final class ViewChangeSender {
         long seq = Math.max(missing.first(), origin.released() + 1);
         long end = Math.min(missing.last(), origin.held());
         while (seq <= end) {
-            Frame frame = wire.begin(sink.frame(), MessageKind.FILL);
+            Frame frame = wire.begin(context.frame(), MessageKind.FILL);
             int countAt = frame.fieldPosition();
             frame.putInt(0);
             int blocks = 0;
@@ -144,14 +144,14 @@ final class ViewChangeSender {
                 DataFrame.writeBlock(frame, missing.origin(), seq, origin.at(seq));
             }
             frame.setInt(countAt, blocks);
-            if (sink.send(to, frame) != Channel.Offer.ACCEPTED) {
+            if (context.send(to, frame) != Channel.Offer.ACCEPTED) {
                 return;
             }
         }
     }
 
     void ready(int to, int session, ViewLog log) {
-        Frame frame = wire.begin(sink.frame(), MessageKind.READY)
+        Frame frame = wire.begin(context.frame(), MessageKind.READY)
                 .putInt(session)
                 .putLong(log.numbers().known());
         long[] held = new long[ring.size()];
@@ -163,10 +163,10 @@ final class ViewChangeSender {
     }
 
     private Frame ballot(int kind, Ballot ballot) {
-        return wire.begin(sink.frame(), kind).putInt(ballot.attempt()).putInt(ballot.coordinator());
+        return wire.begin(context.frame(), kind).putInt(ballot.attempt()).putInt(ballot.coordinator());
     }
 
     private void send(int to, Frame frame) {
-        sink.send(ring.id(to), frame);
+        context.send(ring.id(to), frame);
     }
 }

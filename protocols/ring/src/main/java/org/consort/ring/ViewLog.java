@@ -18,7 +18,7 @@ import org.consort.spi.protocol.ProtocolContext;
 final class ViewLog {
 
     private final RingTopology ring;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private final OriginLog[] origins;
     private final BlockOrder numbers = new BlockOrder();
     private final long[] coveredSeq;
@@ -30,9 +30,9 @@ final class ViewLog {
     private long delivered;
     private long nextIndex;
 
-    ViewLog(RingTopology ring, long nextIndex, ProtocolContext sink) {
+    ViewLog(RingTopology ring, long nextIndex, ProtocolContext context) {
         this.ring = ring;
-        this.sink = sink;
+        this.context = context;
         this.nextIndex = nextIndex;
         origins = new OriginLog[ring.size()];
         for (int rank = 0; rank < origins.length; rank++) {
@@ -122,7 +122,7 @@ final class ViewLog {
         append(origin, block);
         seenSeq[origin] = origins[origin].held();
         if (block.level() == Delivery.BEST_EFFORT) {
-            sink.deliver(block, nextIndex - 1);
+            context.deliver(block, nextIndex - 1);
         }
     }
 
@@ -236,7 +236,7 @@ final class ViewLog {
     }
 
     private void deliverTo(long number) {
-        while (delivered < number && !sink.isOver()) {
+        while (delivered < number && !context.isOver()) {
             int origin = numbers.originOf(delivered + 1);
             Block block = origins[origin].at(++deliveredSeq[origin]);
             delivered++;
@@ -248,9 +248,9 @@ final class ViewLog {
         if (block.level() == Delivery.ATOMIC) {
             long first = nextIndex;
             nextIndex += block.entries();
-            sink.deliver(block, first);
+            context.deliver(block, first);
         } else if (block.level() == Delivery.RELIABLE || !seen) {
-            sink.deliver(block, nextIndex - 1);
+            context.deliver(block, nextIndex - 1);
         }
     }
 

@@ -32,7 +32,7 @@ final class VoteCollector {
     private static final Long UNTIMED = Long.MAX_VALUE;
 
     private final RingTopology ring;
-    private final ProtocolContext sink;
+    private final ProtocolContext context;
     private final MessageKind wire;
     private final Map<Long, ByteBuffer> own = bounded();
     private final Map<Long, Long> dueNanos = bounded();
@@ -40,9 +40,9 @@ final class VoteCollector {
     private final Map<Long, Map<Integer, ByteBuffer>> passedOn = bounded();
     private final Map<Long, Map<Integer, ByteBuffer>> unsent = bounded();
 
-    VoteCollector(RingTopology ring, ProtocolContext sink) {
+    VoteCollector(RingTopology ring, ProtocolContext context) {
         this.ring = ring;
-        this.sink = sink;
+        this.context = context;
         this.wire = MessageKind.of(ring.view());
     }
 
@@ -122,7 +122,7 @@ final class VoteCollector {
     private void comeOutAlone(long voteId) {
         ByteBuffer mine = own.get(voteId);
         if (mine != null) {
-            sink.collected(new Tally(voteId, Map.of(ring.ordinal(ring.self()), mine)));
+            context.collected(new Tally(voteId, Map.of(ring.ordinal(ring.self()), mine)));
         }
     }
 
@@ -135,7 +135,7 @@ final class VoteCollector {
         if (ring.isLast()) {
             Map<Integer, ByteBuffer> byOrdinal = new TreeMap<>();
             answers.forEach((rank, answer) -> byOrdinal.put(ring.ordinal(rank), answer));
-            sink.collected(new Tally(voteId, byOrdinal));
+            context.collected(new Tally(voteId, byOrdinal));
         } else {
             passedOn.put(voteId, answers);
             unsent.put(voteId, answers);
@@ -146,12 +146,13 @@ final class VoteCollector {
         Map<ByteBuffer, List<Integer>> groups = new LinkedHashMap<>();
         answers.forEach((rank, answer) ->
                 groups.computeIfAbsent(answer, ignored -> new ArrayList<>()).add(rank));
-        Frame frame = wire.begin(sink.frame(), MessageKind.VOTE).putLong(voteId).putInt(groups.size());
+        Frame frame =
+                wire.begin(context.frame(), MessageKind.VOTE).putLong(voteId).putInt(groups.size());
         groups.forEach((answer, ranks) -> {
             frame.putInt(answer.remaining()).putCopy(answer).putInt(ranks.size());
             ranks.forEach(frame::putByte);
         });
-        return sink.send(ring.successorId(), frame) == Channel.Offer.ACCEPTED;
+        return context.send(ring.successorId(), frame) == Channel.Offer.ACCEPTED;
     }
 
     private Map<Integer, ByteBuffer> read(ByteReader in) {

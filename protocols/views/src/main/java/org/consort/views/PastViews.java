@@ -22,14 +22,14 @@ final class PastViews {
 
     private record Ending(long line, long number, ViewProposal next) {}
 
-    private final GatedContext sink;
+    private final GatedContext context;
     private final ArrayDeque<Ending> endings = new ArrayDeque<>();
     private final Map<MemberId, Long> answeredAt = new HashMap<>();
     private Optional<View> current = Optional.empty();
     private long firstNumber;
 
-    PastViews(GatedContext sink) {
-        this.sink = sink;
+    PastViews(GatedContext context) {
+        this.context = context;
     }
 
     /** Starts with the first view of this member. */
@@ -62,14 +62,14 @@ final class PastViews {
     }
 
     private void tell(MemberId to, Ending ending) {
-        Frame frame = new FrameHeader(MessageKind.INSTALL, ending.line(), ending.number()).write(sink.frame());
+        Frame frame = new FrameHeader(MessageKind.INSTALL, ending.line(), ending.number()).write(context.frame());
         ending.next().write(frame);
-        sink.send(to, frame);
+        context.send(to, frame);
     }
 
     /** Shows a member which view this member is in. */
     void show(MemberId to, View current) {
-        sink.send(to, FrameHeader.of(MessageKind.SHOW, current).write(sink.frame()));
+        context.send(to, FrameHeader.of(MessageKind.SHOW, current).write(context.frame()));
     }
 
     /** Answers a frame of another view: either its sender is behind, or this member is. */
@@ -92,7 +92,7 @@ final class PastViews {
         in.atEnd();
         boolean isMine = line == current.line() && number == current.number();
         if (isMine) {
-            sink.excluded(from + " reports that the group continued without this member");
+            context.excluded(from + " reports that the group continued without this member");
         }
     }
 
@@ -111,8 +111,8 @@ final class PastViews {
         if (ending.isPresent()) {
             tell(from, ending.get());
         } else if (!current.contains(from) || wasThere) {
-            Frame frame = FrameHeader.of(MessageKind.OUTDATED, current).write(sink.frame());
-            sink.send(from, frame.putLong(header.line()).putLong(header.number()));
+            Frame frame = FrameHeader.of(MessageKind.OUTDATED, current).write(context.frame());
+            context.send(from, frame.putLong(header.line()).putLong(header.number()));
         }
     }
 

@@ -36,7 +36,7 @@ public final class ViewAgreement {
     private static final int ROUNDS_IN_VAIN = 8;
 
     private final MemberId self;
-    private final GatedContext sink;
+    private final GatedContext context;
     private final BlockOrdering ordering;
     private final ReachableMembers reachable = new ReachableMembers();
     private final JoinsAndLeaves joinsAndLeaves = new JoinsAndLeaves();
@@ -64,11 +64,11 @@ public final class ViewAgreement {
      * Creates an agreement that has not started. The gate belongs to the protocol. While the gate is shut, the
      * agreement still helps other members, but delivers nothing.
      */
-    public ViewAgreement(MemberId self, GatedContext sink, BlockOrdering ordering) {
+    public ViewAgreement(MemberId self, GatedContext context, BlockOrdering ordering) {
         this.self = self;
-        this.sink = sink;
+        this.context = context;
         this.ordering = ordering;
-        this.pastViews = new PastViews(sink);
+        this.pastViews = new PastViews(context);
     }
 
     /** Starts with the first view. */
@@ -85,7 +85,7 @@ public final class ViewAgreement {
 
     /** True during a view change: then nothing is numbered, acknowledged or delivered. */
     public boolean isFrozen() {
-        return frozen || notice.isPresent() || sink.isOut();
+        return frozen || notice.isPresent() || context.isOut();
     }
 
     /** Returns a frame with the agreement's header, for the ordering to fill and send. */
@@ -101,7 +101,7 @@ public final class ViewAgreement {
      */
     public Optional<ByteReader> take(MemberId from, ByteReader in, long nowNanos) {
         FrameHeader header = FrameHeader.read(in);
-        if (sink.isOut()) {
+        if (context.isOut()) {
             return Optional.empty();
         }
         if (notice.isPresent()) {
@@ -201,7 +201,7 @@ public final class ViewAgreement {
 
     /** Returns when {@link #deadline} must be called. */
     public long nextDeadlineNanos() {
-        return sink.isOut() ? Long.MAX_VALUE : retryAt;
+        return context.isOut() ? Long.MAX_VALUE : retryAt;
     }
 
     @Override
@@ -212,7 +212,7 @@ public final class ViewAgreement {
     // Whether a view change is needed, and who starts it.
 
     private void considerAnew(boolean interrupting, long now) {
-        if (notice.isPresent() || sink.isOut()) {
+        if (notice.isPresent() || context.isOut()) {
             return;
         }
         if (interrupting) {
@@ -222,19 +222,19 @@ public final class ViewAgreement {
             return;
         }
         if (!isNeeded()) {
-            sink.stalled("");
+            context.stalled("");
             return;
         }
         retryAt = now + RETRY_NANOS + view().rankOf(self) * RANK_NANOS;
         Set<MemberId> there = reachable.reachable(view());
         there.add(self);
         boolean mayGoOn = reachable.isQuorum(view(), there);
-        sink.stalled(mayGoOn ? "" : reachable.whyNot(view(), there));
+        context.stalled(mayGoOn ? "" : reachable.whyNot(view(), there));
         MemberId leader = reachable.coordinator(view()).orElse(self);
         if (!leader.equals(self)) {
             Frame frame = frame(MessageKind.WISH);
             joinsAndLeaves.write(frame, joinsAndLeaves.isLeaving(self) && mayGo(self), frozen ? promised.attempt() : 0);
-            sink.send(leader, frame);
+            context.send(leader, frame);
         } else if (mayGoOn) {
             coordinate(there, now);
         }
@@ -256,7 +256,7 @@ public final class ViewAgreement {
         boolean leavesLast =
                 asked.size() == 1 && joinsAndLeaves.isLeaving(self) && mayGo(self) && !joinsAndLeaves.hasJoiners();
         if (leavesLast && proposal.isEmpty()) {
-            sink.excluded("the last member left");
+            context.excluded("the last member left");
             return;
         }
         long attempt = Math.max(unled, promised.attempt()) + 1;
@@ -266,7 +266,7 @@ public final class ViewAgreement {
             if (!peer.equals(self)) {
                 Frame frame = frame(MessageKind.FLUSH);
                 next.ballot().write(frame);
-                sink.send(peer, frame);
+                context.send(peer, frame);
             }
         }
         flushed(self, next.ballot(), now);
@@ -278,7 +278,7 @@ public final class ViewAgreement {
             roundsInVain = 0;
             round.get().silent().stream()
                     .filter(peer -> !peer.equals(self))
-                    .forEach(peer -> sink.complain(peer, "it did not answer during a view change"));
+                    .forEach(peer -> context.complain(peer, "it did not answer during a view change"));
         }
     }
 
@@ -304,7 +304,7 @@ public final class ViewAgreement {
         Frame frame = frame(MessageKind.REPORT);
         ballot.write(frame);
         report.write(frame);
-        sink.send(from, frame);
+        context.send(from, frame);
     }
 
     private void promise(Ballot ballot, long now) {
@@ -333,7 +333,7 @@ public final class ViewAgreement {
                 ballot.write(frame);
                 Ranks.write(frame, mine.get().asked(), view());
                 next.write(frame);
-                sink.send(peer, frame);
+                context.send(peer, frame);
             }
         }
         proposed(new Proposed(self, ballot, next, mine.get().asked()), now);
@@ -364,7 +364,7 @@ public final class ViewAgreement {
         } else {
             Frame frame = frame(MessageKind.ACCEPT);
             promised.write(frame);
-            sink.send(from, frame);
+            context.send(from, frame);
         }
     }
 
@@ -375,7 +375,7 @@ public final class ViewAgreement {
                         || !received.next().view().contains(id))
                 .filter(id -> !id.equals(self) && !reachable.hasDiedInContact(id))
                 .toList();
-        return leftOut.isEmpty() || sink.leavesOut(leftOut);
+        return leftOut.isEmpty() || context.leavesOut(leftOut);
     }
 
     private void accepted(MemberId from, Ballot ballot, long now) {
@@ -425,8 +425,8 @@ public final class ViewAgreement {
         retryAt = Long.MAX_VALUE;
         reachable.enter(next);
         joinsAndLeaves.enter(next);
-        sink.stalled("");
-        sink.install(next);
+        context.stalled("");
+        context.install(next);
         ordering.begin(next, now);
         considerAnew(false, now);
     }
@@ -439,11 +439,11 @@ public final class ViewAgreement {
             over = last.again(reachable, pastViews, now);
         }
         if (over) {
-            sink.excluded(last.why(joinsAndLeaves.isLeaving(self)));
+            context.excluded(last.why(joinsAndLeaves.isLeaving(self)));
         }
     }
 
     private Frame frame(MessageKind kind) {
-        return FrameHeader.of(kind, view()).write(sink.frame());
+        return FrameHeader.of(kind, view()).write(context.frame());
     }
 }

@@ -64,7 +64,7 @@ final class AeronChannel extends GroupChannel implements AeronLinkEventLoop.Part
         return new AeronOutboundHandshake(
                 context,
                 loop,
-                new OutboundHandshake.Target(to, request, request().guard()),
+                new OutboundHandshake.Target(to, request, request().authenticator()),
                 outgoing,
                 outcome);
     }

@@ -16,7 +16,7 @@ import org.consort.links.InboundLink;
 import org.consort.links.NetworkErrors;
 import org.consort.links.Rejection;
 import org.consort.links.handshake.HandshakeResponse;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
@@ -119,8 +119,8 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     }
 
     @Override
-    public void letGo() {
-        receiveBuffer.letGo();
+    public void releaseSlabs() {
+        receiveBuffer.releaseSlabs();
     }
 
     /** Opens the data stream, or refuses the link. */
@@ -141,7 +141,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     private void refuse(String reason) {
         context.clientWarnings().warn("link from " + from + " refused: " + reason, checkedRequest.address());
         context.counters().refusedHandshakes.increment();
-        Rejection no = new Rejection(Refusal.SILENT, Optional.of(request.self()), reason);
+        Rejection no = new Rejection(ConnectFailure.SILENT, Optional.of(request.self()), reason);
         checkedRequest.answer(HandshakeResponse.refused(no));
         end();
     }

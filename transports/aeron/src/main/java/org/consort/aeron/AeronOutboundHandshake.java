@@ -13,7 +13,7 @@ import org.consort.links.NetworkErrors;
 import org.consort.links.OutboundLink;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.links.handshake.OutboundHandshake;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.jspecify.annotations.Nullable;
 
 /** Dials a node on a control connection. */
@@ -49,7 +49,7 @@ final class AeronOutboundHandshake extends OutboundHandshake implements ControlC
     @Override
     protected void connect(InetSocketAddress to) {
         if (!loop.client().isOpen()) {
-            fail(Refusal.SILENT, "this node's own media driver is not running");
+            fail(ConnectFailure.SILENT, "this node's own media driver is not running");
             return;
         }
         try {
@@ -62,7 +62,7 @@ final class AeronOutboundHandshake extends OutboundHandshake implements ControlC
                 connected();
             }
         } catch (IOException | UnresolvedAddressException | UnsupportedAddressTypeException e) {
-            fail(NetworkErrors.refused(e) ? Refusal.NOBODY : Refusal.SILENT, NetworkErrors.describe(e));
+            fail(NetworkErrors.refused(e) ? ConnectFailure.NOBODY : ConnectFailure.SILENT, NetworkErrors.describe(e));
         }
     }
 
@@ -81,7 +81,7 @@ final class AeronOutboundHandshake extends OutboundHandshake implements ControlC
                 sendRequest(socket.getLocalAddress(), datagramBytes - TCP_OVERHEAD_BYTES);
             }
         } catch (IOException e) {
-            fail(Refusal.SILENT, NetworkErrors.describe(e));
+            fail(ConnectFailure.SILENT, NetworkErrors.describe(e));
         }
     }
 
@@ -93,14 +93,14 @@ final class AeronOutboundHandshake extends OutboundHandshake implements ControlC
     @Override
     public void broke(String why, boolean refused) {
         fail(
-                refused ? Refusal.NOBODY : Refusal.SILENT,
+                refused ? ConnectFailure.NOBODY : ConnectFailure.SILENT,
                 refused ? why : "it closed the connection without an answer: " + why);
     }
 
     @Override
     protected void send(byte[] message) {
         if (!control().send(message)) {
-            fail(Refusal.SILENT, "it takes no bytes");
+            fail(ConnectFailure.SILENT, "it takes no bytes");
         }
     }
 

@@ -96,7 +96,7 @@ final class ReceiveBuffer {
     }
 
     /** Switches to another buffer if somebody else holds this one. */
-    void letGo() {
+    void releaseSlabs() {
         Slab current = slab;
         if (current != null && current.holders() > 1) {
             roll(current, Math.max(buffers.usualBytes(), available()));

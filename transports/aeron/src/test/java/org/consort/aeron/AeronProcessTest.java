@@ -31,7 +31,7 @@ class AeronProcessTest extends ProcessContract {
         ChildProcess child = linkedProcess(member);
         child.hang();
         member.until("down child#1");
-        child.goOn();
+        child.resume();
         member.until("up child#1", 2);
         member.until("inUp child#1", 2);
         assertEquals(0, member.count("crashed"));

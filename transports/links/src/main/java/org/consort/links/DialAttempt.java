@@ -2,7 +2,7 @@ package org.consort.links;
 
 import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /** One attempt to reach the node at an address: connect, send the handshake and read the response, all within one timeout. */
 public interface DialAttempt {
@@ -19,7 +19,7 @@ public interface DialAttempt {
         void met(DialedConnection connection, MemberId who);
 
         /** No member accepted, or not the expected one. */
-        void failed(Refusal refusal, Optional<MemberId> who, String why);
+        void failed(ConnectFailure refusal, Optional<MemberId> who, String why);
     }
 
     /** A connection to a member that accepted. One of these methods must be called, once. */

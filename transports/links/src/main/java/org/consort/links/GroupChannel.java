@@ -11,7 +11,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.GroupThread;
 import org.consort.spi.transport.LinkAuthenticator;
@@ -208,7 +208,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         }
 
         @Override
-        public void failed(Refusal refusal, Optional<MemberId> who, String why) {
+        public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
             greetings.remove(attempt);
             up.refused(to, refusal, why);
             touched();
@@ -286,7 +286,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
     /** With a guard, the content includes a proof. */
     private int reportLimitBytes() {
-        return REPORT_LIMIT_BYTES + (request.guard().isPresent() ? LinkAuthenticator.TOKEN_LIMIT : 0);
+        return REPORT_LIMIT_BYTES + (request.authenticator().isPresent() ? LinkAuthenticator.TOKEN_LIMIT : 0);
     }
 
     /** Hands a crash report to the group. Returns false if it is too long, or if there are too many. Callable from any thread. */
@@ -300,11 +300,11 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     }
 
     @Override
-    public final CompletableFuture<Void> letGo() {
+    public final CompletableFuture<Void> releaseSlabs() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         // Not within a call of frame(). A closed link releases what it holds one iteration later.
         loop().execute(() -> loop().execute(() -> {
-            peers.values().forEach(LinkPeer::letGo);
+            peers.values().forEach(LinkPeer::releaseSlabs);
             new SendDrain(peers.values(), context.settings().goodbyeMillis(), loop())
                     .whenDone(() -> done.complete(null));
         }));

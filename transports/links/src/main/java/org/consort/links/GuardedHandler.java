@@ -147,7 +147,7 @@ final class GuardedHandler implements ChannelHandler {
     }
 
     @Override
-    public void refused(String address, Refusal refusal, String why) {
+    public void refused(String address, ConnectFailure refusal, String why) {
         call(() -> handler.refused(address, refusal, why));
     }
 

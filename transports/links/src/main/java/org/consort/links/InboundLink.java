@@ -36,7 +36,7 @@ public interface InboundLink {
     long reads();
 
     /** Receives further data into memory that no delivered frame still holds. Must not be called within {@link Owner#frame}. */
-    void letGo();
+    void releaseSlabs();
 
     /** Asks the peer to stop sending, and ignores what still arrives. The link breaks when the peer has acknowledged. The owner is not notified. */
     void sayGoodbye(Runnable whenGone);

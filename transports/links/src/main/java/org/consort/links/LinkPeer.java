@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.MemberId;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ final class LinkPeer implements Reconnector.Owner {
     private @Nullable Reconnector reconnector;
     private @Nullable InboundLink inbound;
     private @Nullable OutboundLink outbound;
-    private @Nullable Refusal lastRefusal;
+    private @Nullable ConnectFailure lastRefusal;
     /** The first few reasons why attempts have failed since the last link. Each is logged. */
     private final Set<String> reasons = new HashSet<>();
 
@@ -75,9 +75,9 @@ final class LinkPeer implements Reconnector.Owner {
     }
 
     /** Receives further data into memory that no delivered frame still holds. */
-    void letGo() {
+    void releaseSlabs() {
         if (inbound != null) {
-            inbound.letGo();
+            inbound.releaseSlabs();
         }
     }
 
@@ -108,7 +108,7 @@ final class LinkPeer implements Reconnector.Owner {
         lastRefusal = null;
         reasons.clear();
         outbound = link;
-        link.exchange().ifPresent(exchange -> exchange.stands(id));
+        link.exchange().ifPresent(exchange -> exchange.established(id));
         up.linkUp(id);
         shared.thread().touched();
     }
@@ -128,7 +128,7 @@ final class LinkPeer implements Reconnector.Owner {
     }
 
     @Override
-    public void refused(Refusal refusal, Optional<MemberId> who, String why) {
+    public void refused(ConnectFailure refusal, Optional<MemberId> who, String why) {
         judge(refusal, who);
         boolean isNew = reasons.size() < MOST_REASONS && reasons.add(why);
         if (isNew || refusal != lastRefusal) {
@@ -147,13 +147,13 @@ final class LinkPeer implements Reconnector.Owner {
         shared.thread().touched();
     }
 
-    private void judge(Refusal refusal, Optional<MemberId> who) {
+    private void judge(ConnectFailure refusal, Optional<MemberId> who) {
         if (!shared.crashEvidence()) {
             return;
         }
         if (who.isPresent() && who.get().succeeds(id)) {
             succeeded();
-        } else if (!goodbye && refusal == Refusal.NOBODY && stood && inbound == null) {
+        } else if (!goodbye && refusal == ConnectFailure.NOBODY && stood && inbound == null) {
             tell(CrashEvidence.PORT_CLOSED);
             if (reconnector != null) {
                 reconnector.dialCalmly();
@@ -197,7 +197,7 @@ final class LinkPeer implements Reconnector.Owner {
         inbound = link;
         readsWhenSucceeded = -1;
         stands();
-        link.exchange().ifPresent(exchange -> exchange.stands(id));
+        link.exchange().ifPresent(exchange -> exchange.established(id));
         up.inboundUp(id);
         if (reconnector != null) {
             reconnector.dialSoon();

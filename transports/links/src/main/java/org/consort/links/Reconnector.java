@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.consort.MemberId;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
 
         void writable();
 
-        void refused(Refusal refusal, Optional<MemberId> who, String why);
+        void refused(ConnectFailure refusal, Optional<MemberId> who, String why);
     }
 
     private final EventLoopThread thread;
@@ -124,7 +124,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
             made = connection.link(this);
         } catch (OutOfMemoryError e) {
             connection.part();
-            failed(Refusal.SILENT, Optional.of(who), "no memory for a link: " + e.getMessage());
+            failed(ConnectFailure.SILENT, Optional.of(who), "no memory for a link: " + e.getMessage());
             return;
         }
         attempt = null;
@@ -144,12 +144,12 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     public void failed(OutboundLink made, String why) {
         if (!stopped && link == made) {
             link = null;
-            failed(Refusal.SILENT, Optional.empty(), why);
+            failed(ConnectFailure.SILENT, Optional.empty(), why);
         }
     }
 
     @Override
-    public void failed(Refusal refusal, Optional<MemberId> who, String why) {
+    public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
         attempt = null;
         dialLater();
         owner.refused(refusal, who, why);

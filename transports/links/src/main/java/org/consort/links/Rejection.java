@@ -2,7 +2,7 @@ package org.consort.links;
 
 import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /**
  * Why a dialling node gets no link.
@@ -10,36 +10,36 @@ import org.consort.spi.transport.ChannelHandler.Refusal;
  * @param self this node's member of the group, if there is one and the dialling node may know it
  * @param why an explanation for people
  */
-public record Rejection(Refusal refusal, Optional<MemberId> self, String why) {
+public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String why) {
 
     /** This node is not in that group. */
     public static Rejection stranger(String group) {
         return new Rejection(
-                Refusal.NO_SUCH_GROUP, Optional.empty(), "the node takes part in no group '" + group + "'");
+                ConnectFailure.NO_SUCH_GROUP, Optional.empty(), "the node takes part in no group '" + group + "'");
     }
 
     /** The dialling node does not belong to the group, or asks for it at another security level. */
     public static Rejection denied() {
         return new Rejection(
-                Refusal.DENIED,
+                ConnectFailure.DENIED,
                 Optional.empty(),
                 "the node takes part in the group, but at another security level, or does not believe the dialling one");
     }
 
     /** The request was accepted, but the group's channel has closed meanwhile. */
     public static Rejection late() {
-        return new Rejection(Refusal.NO_SUCH_GROUP, Optional.empty(), "the node has left the group");
+        return new Rejection(ConnectFailure.NO_SUCH_GROUP, Optional.empty(), "the node has left the group");
     }
 
     /** The group has too many links. */
     public static Rejection crowded(MemberId self) {
-        return new Rejection(Refusal.SILENT, Optional.of(self), "the group has too many links");
+        return new Rejection(ConnectFailure.SILENT, Optional.of(self), "the group has too many links");
     }
 
     /** The dialling node uses another major version of the wire format. */
     public static Rejection versions(String ours, String theirs) {
         return new Rejection(
-                Refusal.INCOMPATIBLE,
+                ConnectFailure.INCOMPATIBLE,
                 Optional.empty(),
                 "this node speaks wire version " + ours + ", the dialling one " + theirs);
     }
@@ -51,15 +51,16 @@ public record Rejection(Refusal refusal, Optional<MemberId> self, String why) {
      */
     public static Optional<Rejection> judge(MemberId self, MemberId from, Optional<MemberId> expected) {
         if (from.equals(self)) {
-            return Optional.of(new Rejection(Refusal.SELF, Optional.of(self), "this is the dialling node itself"));
+            return Optional.of(
+                    new Rejection(ConnectFailure.SELF, Optional.of(self), "this is the dialling node itself"));
         }
         if (from.name().equals(self.name())) {
             return Optional.of(new Rejection(
-                    Refusal.SAME_NAME,
+                    ConnectFailure.SAME_NAME,
                     Optional.of(self),
                     "another node in this group has the name '" + self.name() + "'; give each node a name of its own"));
         }
         return expected.filter(wanted -> !wanted.equals(self))
-                .map(wanted -> new Rejection(Refusal.OTHER_MEMBER, Optional.of(self), "this is " + self));
+                .map(wanted -> new Rejection(ConnectFailure.OTHER_MEMBER, Optional.of(self), "this is " + self));
     }
 }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.junit.jupiter.api.Test;
 
 /** When a member is dialled. The event loop is a fake that only records the scheduled tasks and their delays. */
@@ -46,7 +46,7 @@ class ReconnectorTest {
         boolean knows;
 
         @Override
-        public void refused(Refusal refusal, Optional<MemberId> who, String why) {
+        public void refused(ConnectFailure refusal, Optional<MemberId> who, String why) {
             if (knows) {
                 reconnector.dialCalmly();
             }
@@ -65,7 +65,7 @@ class ReconnectorTest {
     private record Refused(DialAttempt.Outcome outcome) implements DialAttempt {
         @Override
         public void start() {
-            outcome.failed(Refusal.NOBODY, Optional.empty(), "nobody listens");
+            outcome.failed(ConnectFailure.NOBODY, Optional.empty(), "nobody listens");
         }
 
         @Override

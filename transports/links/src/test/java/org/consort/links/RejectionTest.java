@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import org.consort.MemberId;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.junit.jupiter.api.Test;
 
 class RejectionTest {
@@ -13,7 +13,7 @@ class RejectionTest {
     private static final MemberId SELF = new MemberId("a", 2);
     private static final MemberId OTHER = new MemberId("b", 1);
 
-    private static Optional<Refusal> judge(MemberId from, Optional<MemberId> expected) {
+    private static Optional<ConnectFailure> judge(MemberId from, Optional<MemberId> expected) {
         return Rejection.judge(SELF, from, expected).map(Rejection::refusal);
     }
 
@@ -27,9 +27,9 @@ class RejectionTest {
     void the_node_itself_its_name_and_whoever_means_another_are_not() {
         MemberId earlier = new MemberId("a", 1);
 
-        assertEquals(Optional.of(Refusal.SELF), judge(SELF, Optional.empty()));
-        assertEquals(Optional.of(Refusal.SAME_NAME), judge(earlier, Optional.of(SELF)));
-        assertEquals(Optional.of(Refusal.OTHER_MEMBER), judge(OTHER, Optional.of(earlier)));
+        assertEquals(Optional.of(ConnectFailure.SELF), judge(SELF, Optional.empty()));
+        assertEquals(Optional.of(ConnectFailure.SAME_NAME), judge(earlier, Optional.of(SELF)));
+        assertEquals(Optional.of(ConnectFailure.OTHER_MEMBER), judge(OTHER, Optional.of(earlier)));
         assertTrue(Rejection.judge(SELF, OTHER, Optional.of(earlier))
                 .orElseThrow()
                 .why()

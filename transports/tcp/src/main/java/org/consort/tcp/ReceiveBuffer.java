@@ -139,7 +139,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     }
 
     /** Switches to another buffer if somebody else holds this one. Must not be called within a read. */
-    void letGo() {
+    void releaseSlabs() {
         ByteBuf current = buffer;
         if (current == null || slab().holders() == 1) {
             return;

@@ -59,7 +59,7 @@ final class TcpChannel extends GroupChannel {
         return new TcpOutboundHandshake(
                 context,
                 events,
-                new OutboundHandshake.Target(to, request, request().guard()),
+                new OutboundHandshake.Target(to, request, request().authenticator()),
                 outcome);
     }
 

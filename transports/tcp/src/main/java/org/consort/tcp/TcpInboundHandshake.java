@@ -20,7 +20,7 @@ import org.consort.links.handshake.HandshakeFraming;
 import org.consort.links.handshake.HandshakeRequest;
 import org.consort.links.handshake.InboundHandshake;
 import org.consort.spi.ByteReader;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
@@ -82,14 +82,14 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
             denied(String.valueOf(e.getMessage()));
             String why = "the certificate of the dialling node is not that of '"
                     + request.from().name() + "'";
-            refuse(new Rejection(Refusal.DENIED, Optional.empty(), why));
+            refuse(new Rejection(ConnectFailure.DENIED, Optional.empty(), why));
             return false;
         }
     }
 
     private void refuseTlsMismatch(String why) {
         invalid("connection refused: " + why + ": " + TlsFailure.REMEDY);
-        refuse(new Rejection(Refusal.INCOMPATIBLE, Optional.empty(), why + ": " + TlsFailure.REMEDY));
+        refuse(new Rejection(ConnectFailure.INCOMPATIBLE, Optional.empty(), why + ": " + TlsFailure.REMEDY));
     }
 
     @Override

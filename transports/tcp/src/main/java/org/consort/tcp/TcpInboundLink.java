@@ -60,8 +60,8 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
     }
 
     @Override
-    public void letGo() {
-        buffer.letGo();
+    public void releaseSlabs() {
+        buffer.releaseSlabs();
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.consort.links.OutboundLink;
 import org.consort.links.handshake.HandshakeFraming;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.links.handshake.OutboundHandshake;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +78,9 @@ final class TcpOutboundHandshake extends OutboundHandshake {
 
     private void connected(@Nullable Throwable failure) {
         if (failure != null) {
-            fail(NetworkErrors.refused(failure) ? Refusal.NOBODY : Refusal.SILENT, NetworkErrors.describe(failure));
+            fail(
+                    NetworkErrors.refused(failure) ? ConnectFailure.NOBODY : ConnectFailure.SILENT,
+                    NetworkErrors.describe(failure));
         }
     }
 
@@ -182,7 +184,7 @@ final class TcpOutboundHandshake extends OutboundHandshake {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail(Refusal.SILENT, "it closed the connection without an answer");
+            fail(ConnectFailure.SILENT, "it closed the connection without an answer");
         }
 
         @Override
@@ -191,7 +193,7 @@ final class TcpOutboundHandshake extends OutboundHandshake {
         }
 
         private void failed(TlsFailure failure) {
-            if (!isDone() && failure.refusal() == Refusal.DENIED) {
+            if (!isDone() && failure.refusal() == ConnectFailure.DENIED) {
                 transportContext.counters().deniedHandshakes.increment();
             }
             fail(failure.refusal(), failure.why());

@@ -5,7 +5,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 import org.consort.links.NetworkErrors;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /**
  * Explains an exception of a connection that uses TLS.
@@ -13,7 +13,7 @@ import org.consort.spi.transport.ChannelHandler.Refusal;
  * @param refusal the reason that it counts as
  * @param why an explanation for people
  */
-record TlsFailure(Refusal refusal, String why) {
+record TlsFailure(ConnectFailure refusal, String why) {
 
     static final String REMEDY =
             "set tls.keystore, tls.truststore and tls.password of the transport at all nodes, or at none";
@@ -21,23 +21,23 @@ record TlsFailure(Refusal refusal, String why) {
     static TlsFailure of(Throwable thrown) {
         Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof NotSslRecordException) {
-            return new TlsFailure(Refusal.INCOMPATIBLE, "it speaks no TLS, and this node does: " + REMEDY);
+            return new TlsFailure(ConnectFailure.INCOMPATIBLE, "it speaks no TLS, and this node does: " + REMEDY);
         }
         if (!(cause instanceof SSLException)) {
-            return new TlsFailure(Refusal.SILENT, NetworkErrors.describe(cause));
+            return new TlsFailure(ConnectFailure.SILENT, NetworkErrors.describe(cause));
         }
         for (Throwable each = cause; each != null; each = each.getCause()) {
             if (each instanceof CertificateException) {
-                return new TlsFailure(Refusal.DENIED, "its certificate is not believed: " + each.getMessage());
+                return new TlsFailure(ConnectFailure.DENIED, "its certificate is not believed: " + each.getMessage());
             }
         }
         String said = NetworkErrors.describe(cause);
         if (said.contains("Empty client certificate")) {
             return new TlsFailure(
-                    Refusal.DENIED, "it has shown no certificate that leads to one of this node's trust store");
+                    ConnectFailure.DENIED, "it has shown no certificate that leads to one of this node's trust store");
         }
         return new TlsFailure(
-                Refusal.DENIED,
+                ConnectFailure.DENIED,
                 said.contains("fatal alert")
                         ? "it aborted the handshake, probably because it does not trust this node's certificate: "
                                 + said

@@ -23,7 +23,7 @@ import org.consort.links.handshake.HandshakeRequest;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.CrashReportAttacks;
 import org.consort.testkit.transport.ForeignProcess;
@@ -228,7 +228,7 @@ class AttackTest {
         try (Socket socket = dial()) {
             send(socket, wire(request("g", new MemberId("new", 1), B)).setByte(4, 9));
             HandshakeResponse response = response(socket);
-            assertEquals(Optional.of(Refusal.INCOMPATIBLE), response.refusal());
+            assertEquals(Optional.of(ConnectFailure.INCOMPATIBLE), response.refusal());
             assertTrue(response.why().contains("1.0") && response.why().contains("9.0"), response.why());
         }
     }
@@ -250,7 +250,7 @@ class AttackTest {
         try (Socket socket = dial()) {
             send(socket, wire(request("nonesuch", new MemberId("lost", 1), B)));
             HandshakeResponse response = response(socket);
-            assertEquals(Optional.of(Refusal.NO_SUCH_GROUP), response.refusal());
+            assertEquals(Optional.of(ConnectFailure.NO_SUCH_GROUP), response.refusal());
             assertTrue(response.why().contains("nonesuch"), response.why());
         }
         assertEquals(1, Nodes.counter(victim, "handshakes.refused"));

@@ -23,7 +23,7 @@ import org.consort.links.handshake.HandshakeResponse;
 import org.consort.links.handshake.MessageType;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.consort.testkit.transport.RecordingHandler;
@@ -262,7 +262,8 @@ class SecureLinkAttackTest {
     @Test
     void who_answers_in_the_name_of_the_dialling_node_itself_is_not_believed() throws IOException {
         Channel a = encrypted();
-        for (Refusal claimed : List.of(Refusal.SELF, Refusal.SAME_NAME, Refusal.OTHER_MEMBER)) {
+        for (ConnectFailure claimed :
+                List.of(ConnectFailure.SELF, ConnectFailure.SAME_NAME, ConnectFailure.OTHER_MEMBER)) {
             for (Optional<MemberId> who : List.of(Optional.<MemberId>empty(), Optional.of(A))) {
                 try (ServerSocket liar = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
                     String address = "127.0.0.1:" + liar.getLocalPort();

@@ -66,7 +66,7 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         };
     }
 
-    /** See {@link org.consort.control.Control#register(String, Judgement)}. */
+    /** See {@link org.consort.control.Control#register(String, org.consort.control.DecisionFunction)}. */
     Registration register(String rule, DecisionFunction judgement) {
         if (judgements.putIfAbsent(rule, judgement) != null) {
             throw new IllegalStateException("rule '" + rule + "' is already registered; close its registration first");

@@ -66,7 +66,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         if (!live.isDone()) {
             Registration listening = group.listen(new GroupListener() {
                 @Override
-                public boolean hearsMessages() {
+                public boolean wantsMessages() {
                     return false;
                 }
 

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.consort.MemberId;
 import org.consort.launcher.client.TextFile;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.TransportFactory;
 
 /** Checks whether a node can listen on its port, and which nodes answer at its seeds. */
@@ -131,7 +131,7 @@ final class NetworkChecks {
     private void compareSeeds(
             CheckedNode.Group group, CheckedNode.Port port, Set<String> seeds, Map<String, SeedProbe.Reply> replies) {
         boolean alone =
-                replies.values().stream().allMatch(reply -> reply.refusal().equals(Optional.of(Refusal.NOBODY)));
+                replies.values().stream().allMatch(reply -> reply.refusal().equals(Optional.of(ConnectFailure.NOBODY)));
         boolean first = seeds.isEmpty() || seeds.iterator().next().equals(port.address());
         if (!node.runs()
                 && alone

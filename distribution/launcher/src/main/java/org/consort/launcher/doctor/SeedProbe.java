@@ -36,7 +36,7 @@ final class SeedProbe implements ChannelHandler {
      * @param refusal the reason, if none has
      * @param why the reason as a text for the user
      */
-    record Reply(Optional<MemberId> member, Optional<Refusal> refusal, String why) {}
+    record Reply(Optional<MemberId> member, Optional<ConnectFailure> refusal, String why) {}
 
     private final Set<String> addresses;
     private final Map<String, Reply> replies = new ConcurrentHashMap<>();
@@ -108,7 +108,7 @@ final class SeedProbe implements ChannelHandler {
     }
 
     @Override
-    public void refused(String address, Refusal refusal, String why) {
+    public void refused(String address, ConnectFailure refusal, String why) {
         reply(address, new Reply(Optional.empty(), Optional.of(refusal), why));
     }
 }

@@ -47,7 +47,7 @@ final class Sequencer implements Protocol, BlockOrdering {
     private static final int RESENDS_IN_VAIN = 15;
 
     private final MemberId self;
-    private final GatedContext sink;
+    private final GatedContext context;
     private final long windowBytes;
     private final ViewAgreement views;
     private final OwnBlocks own = new OwnBlocks();
@@ -61,25 +61,25 @@ final class Sequencer implements Protocol, BlockOrdering {
     private int resends;
     private long resendAt = Long.MAX_VALUE;
 
-    Sequencer(MemberId self, ProtocolContext sink, long windowBytes) {
+    Sequencer(MemberId self, ProtocolContext context, long windowBytes) {
         this.self = self;
-        this.sink = new GatedContext(sink);
+        this.context = new GatedContext(context);
         this.windowBytes = windowBytes;
-        this.views = new ViewAgreement(self, this.sink, this);
+        this.views = new ViewAgreement(self, this.context, this);
     }
 
     @Override
-    public void start(EpochStart handover, long nowNanos) {
-        nextIndex = handover.nextIndex();
-        handover.pending().forEach(own::add);
-        views.start(handover.view(), nowNanos);
+    public void start(EpochStart epochStart, long nowNanos) {
+        nextIndex = epochStart.nextIndex();
+        epochStart.pending().forEach(own::add);
+        views.start(epochStart.view(), nowNanos);
     }
 
     // This member's blocks.
 
     @Override
     public boolean accepts() {
-        return own.bytes() < windowBytes && !sink.isShut();
+        return own.bytes() < windowBytes && !context.isShut();
     }
 
     /** A broadcast block is delivered as soon as a member has it, so its origin delivers it at once. */
@@ -87,7 +87,7 @@ final class Sequencer implements Protocol, BlockOrdering {
     public void submit(Block block) {
         own.add(block);
         if (block.level() == Delivery.BEST_EFFORT) {
-            sink.deliver(block, nextIndex - 1);
+            context.deliver(block, nextIndex - 1);
         }
     }
 
@@ -152,7 +152,7 @@ final class Sequencer implements Protocol, BlockOrdering {
     }
 
     private boolean fits(Item item) {
-        return held.fits(item, UNSTABLE_LIMIT_BYTES) && !sink.isShut();
+        return held.fits(item, UNSTABLE_LIMIT_BYTES) && !context.isShut();
     }
 
     /** An item is stable when all members have it. This rule alone makes the end of a view safe. */
@@ -228,7 +228,7 @@ final class Sequencer implements Protocol, BlockOrdering {
     private void deliver(Item item) {
         long first = nextIndex;
         nextIndex += item.indexes();
-        if (sink.isOver()) {
+        if (context.isOver()) {
             // After the end of the epoch. Other members drop the block; if it is this member's own, stop() hands it
             // over.
             return;
@@ -238,7 +238,7 @@ final class Sequencer implements Protocol, BlockOrdering {
             own.delivered();
         }
         if (!isMine || item.level() != Delivery.BEST_EFFORT) {
-            sink.deliver(item.block(), item.indexes() == 0 ? first - 1 : first);
+            context.deliver(item.block(), item.indexes() == 0 ? first - 1 : first);
         }
     }
 
@@ -344,7 +344,7 @@ final class Sequencer implements Protocol, BlockOrdering {
 
     @Override
     public long nextDeadlineNanos() {
-        return sink.isOut() ? Long.MAX_VALUE : Math.min(views.nextDeadlineNanos(), resendAt);
+        return context.isOut() ? Long.MAX_VALUE : Math.min(views.nextDeadlineNanos(), resendAt);
     }
 
     private void watch(long now) {
@@ -369,7 +369,7 @@ final class Sequencer implements Protocol, BlockOrdering {
         followers.forEach((id, follower) -> {
             follower.again();
             if (complains && follower.acknowledged() < held.end()) {
-                sink.complain(id, "it does not acknowledge");
+                context.complain(id, "it does not acknowledge");
             }
         });
     }
@@ -378,13 +378,13 @@ final class Sequencer implements Protocol, BlockOrdering {
 
     @Override
     public List<Block> stop() {
-        sink.shut();
+        context.shut();
         return own.handOver();
     }
 
     @Override
     public void close() {
-        sink.end();
+        context.end();
         own.handOver().forEach(block -> block.slab().release());
     }
 
@@ -408,6 +408,6 @@ final class Sequencer implements Protocol, BlockOrdering {
     }
 
     private boolean send(MemberId to, Frame frame) {
-        return sink.send(to, frame) == Offer.ACCEPTED;
+        return context.send(to, frame) == Offer.ACCEPTED;
     }
 }

@@ -34,8 +34,8 @@ public final class SequencerFactory implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
-        return new Sequencer(self, sink, windowOf(settings));
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+        return new Sequencer(self, context, windowOf(settings));
     }
 
     private static long windowOf(Settings settings) {

@@ -10,7 +10,7 @@ import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
@@ -142,7 +142,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
     }
 
     @Override
-    public CompletableFuture<Void> letGo() {
+    public CompletableFuture<Void> releaseSlabs() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         context.clock.after(delay(), () -> simThread.post(() -> done.complete(null)));
         return done;
@@ -161,7 +161,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
 
     @Override
     public Optional<LinkAuthenticator> guard() {
-        return request.guard();
+        return request.authenticator();
     }
 
     private void goodbye(MemberId peer) {
@@ -185,14 +185,14 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
                 || context.network.link(this, peer).isPresent()) {
             return;
         }
-        Optional<Refusal> refusal = refusal(link.address, Optional.of(peer));
+        Optional<ConnectFailure> refusal = refusal(link.address, Optional.of(peer));
         if (refusal.isEmpty()) {
             link.complained = false;
             context.network.connect(this, channelAt(link.address).orElseThrow());
             return;
         }
-        boolean closed = refusal.get() == Refusal.NOBODY;
-        boolean replaced = refusal.get() == Refusal.OTHER_MEMBER
+        boolean closed = refusal.get() == ConnectFailure.NOBODY;
+        boolean replaced = refusal.get() == ConnectFailure.OTHER_MEMBER
                 && channelAt(link.address).orElseThrow().id().succeeds(peer);
         // A later incarnation proves that the earlier one ended, even after a goodbye.
         if (link.stood && closed || replaced && !link.succeeded) {
@@ -226,31 +226,31 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         return address.equals(SimContext.address(use.transport(), SimContext.nodeAt(address)));
     }
 
-    private Optional<Refusal> refusal(String address, Optional<MemberId> wanted) {
+    private Optional<ConnectFailure> refusal(String address, Optional<MemberId> wanted) {
         String node = SimContext.nodeAt(address);
         Optional<SimProcess> target = context.at(address);
         MemberId there = new MemberId(node, 1);
         boolean cut = context.network.isCut(id(), there) || context.network.isCut(there, id());
         if (address.equals(SimContext.address(use.transport(), process.name()))) {
-            return Optional.of(Refusal.SELF);
+            return Optional.of(ConnectFailure.SELF);
         }
         if (cut && !Collections.disjoint(context.network.firewalled(), List.of(node, process.name()))) {
-            return Optional.of(Refusal.NOBODY);
+            return Optional.of(ConnectFailure.NOBODY);
         }
         if (cut
                 || !isOwnTransport(address)
                 || target.filter(p -> p.state() == SimProcess.State.SILENT).isPresent()) {
-            return Optional.of(Refusal.SILENT);
+            return Optional.of(ConnectFailure.SILENT);
         }
         if (target.filter(SimProcess::listens).isEmpty()) {
-            return Optional.of(Refusal.NOBODY);
+            return Optional.of(ConnectFailure.NOBODY);
         }
         Optional<SimChannel> channel = channelAt(address);
         if (channel.isEmpty()) {
-            return Optional.of(target.get().isElsewhere(use) ? Refusal.DENIED : Refusal.NO_SUCH_GROUP);
+            return Optional.of(target.get().isElsewhere(use) ? ConnectFailure.DENIED : ConnectFailure.NO_SUCH_GROUP);
         }
         boolean other = wanted.isPresent() && !channel.get().id().equals(wanted.get());
-        return other ? Optional.of(Refusal.OTHER_MEMBER) : Optional.empty();
+        return other ? Optional.of(ConnectFailure.OTHER_MEMBER) : Optional.empty();
     }
 
     @Override
@@ -269,7 +269,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         context.clock.after(SILENCE_NANOS, () -> {
             if (!answered[0]) {
                 answered[0] = true;
-                post(() -> handler.refused(address, Refusal.SILENT, "no answer"));
+                post(() -> handler.refused(address, ConnectFailure.SILENT, "no answer"));
             }
         });
     }
@@ -279,7 +279,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
             return;
         }
         answered[0] = true;
-        Optional<Refusal> refusal = refusal(address, Optional.empty());
+        Optional<ConnectFailure> refusal = refusal(address, Optional.empty());
         if (refusal.isPresent()) {
             post(() -> handler.refused(address, refusal.get(), "greeting"));
         } else {

@@ -24,8 +24,8 @@ record SimHandshake(LinkAuthenticator.Dialled dialled, LinkAuthenticator.Accepte
         byte[] answer = to.id().toString().getBytes(StandardCharsets.UTF_8);
         LinkAuthenticator.Dialled dialled = from.guard().get().dial();
         LinkAuthenticator.Accepted accepted = to.guard().get().accept(dialled.opening());
-        accepted.proven(from.id(), hello, dialled.proof(hello, accepted.challenge()));
-        dialled.confirmed(to.id(), answer, accepted.confirmation(answer));
+        accepted.checkProof(from.id(), hello, dialled.proof(hello, accepted.challenge()));
+        dialled.checkConfirmation(to.id(), answer, accepted.confirmation(answer));
         return Optional.of(new SimHandshake(dialled, accepted));
     }
 }

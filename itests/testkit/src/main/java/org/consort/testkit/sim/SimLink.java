@@ -165,7 +165,7 @@ final class SimLink {
             }
             network.incoming(this, from, to.id()).ifPresent(SimLink::giveWay);
             accepted = attempt;
-            shaken.ifPresent(handshake -> handshake.accepted().stands(from.id()));
+            shaken.ifPresent(handshake -> handshake.accepted().established(from.id()));
             to.inboundUp(from.id());
             from.simThread().postAfter(delay(), () -> stand(attempt));
         }
@@ -179,7 +179,7 @@ final class SimLink {
         if (attempt == attempts && wanted) {
             up = true;
             choked = false;
-            shaken.ifPresent(handshake -> handshake.dialled().stands(to.id()));
+            shaken.ifPresent(handshake -> handshake.dialled().established(to.id()));
             from.linkUp(to.id());
         }
     }

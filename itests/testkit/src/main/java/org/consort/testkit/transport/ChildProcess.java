@@ -88,7 +88,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /** Resumes it. */
-    public void goOn() throws IOException, InterruptedException {
+    public void resume() throws IOException, InterruptedException {
         signal("-CONT");
     }
 

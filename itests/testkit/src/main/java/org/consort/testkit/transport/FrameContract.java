@@ -68,8 +68,8 @@ public interface FrameContract extends UsesTestBed {
         bed().await().until("both frames", () -> b.call(kept::size) == 2);
         for (TestMember each : List.of(a, b)) {
             AtomicBoolean done = new AtomicBoolean();
-            each.act(channel ->
-                    channel.letGo().thenRun(() -> done.set(channel.thread().isCurrent())));
+            each.act(channel -> channel.releaseSlabs()
+                    .thenRun(() -> done.set(channel.thread().isCurrent())));
             bed().await().until("it has released its slabs, on its thread", done::get);
         }
         assertEquals(1, a.call(sent::holders));

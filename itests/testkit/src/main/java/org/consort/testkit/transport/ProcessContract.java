@@ -109,7 +109,7 @@ public abstract class ProcessContract {
         member.act(open -> open.greet(address));
         member.until("refused " + address + " SILENT");
         assertFalse(member.events().contains("down child#1"));
-        child.goOn();
+        child.resume();
         member.act(open -> open.greet(address));
         member.until("greeted " + address + " child#1");
         assertEquals(0, member.count("crashed"));

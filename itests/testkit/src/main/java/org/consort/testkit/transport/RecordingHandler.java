@@ -162,7 +162,7 @@ public class RecordingHandler implements ChannelHandler {
     }
 
     @Override
-    public void refused(String address, Refusal refusal, String why) {
+    public void refused(String address, ConnectFailure refusal, String why) {
         told("refused " + address + " " + refusal);
     }
 

@@ -192,7 +192,7 @@ public final class TestMember extends RecordingHandler {
     }
 
     @Override
-    public void refused(String address, Refusal refusal, String why) {
+    public void refused(String address, ConnectFailure refusal, String why) {
         if (why.isBlank()) {
             violations.add("refused " + refusal + " without a reason");
         }

@@ -33,7 +33,7 @@ final class Sequencer implements Protocol {
 
     final Bug bug;
     final MemberId self;
-    final ProtocolContext sink;
+    final ProtocolContext context;
     private final ViewChange change = new ViewChange(this);
     private final ArrayDeque<Block> own = new ArrayDeque<>();
     private final Map<Integer, Long> numbered = new HashMap<>();
@@ -47,10 +47,10 @@ final class Sequencer implements Protocol {
     private long resendAt;
     private boolean stopped;
 
-    Sequencer(Bug bug, MemberId self, ProtocolContext sink) {
+    Sequencer(Bug bug, MemberId self, ProtocolContext context) {
         this.bug = bug;
         this.self = self;
-        this.sink = sink;
+        this.context = context;
     }
 
     View view() {
@@ -71,10 +71,10 @@ final class Sequencer implements Protocol {
     }
 
     @Override
-    public void start(EpochStart handover, long now) {
-        installed = Optional.of(handover.view());
-        nextIndex = handover.nextIndex();
-        handover.pending().forEach(this::keep);
+    public void start(EpochStart epochStart, long now) {
+        installed = Optional.of(epochStart.view());
+        nextIndex = epochStart.nextIndex();
+        epochStart.pending().forEach(this::keep);
         resendAt = now + RESEND_NANOS;
     }
 
@@ -87,7 +87,7 @@ final class Sequencer implements Protocol {
     public void submit(Block block) {
         keep(block);
         if (block.level() == Delivery.BEST_EFFORT) {
-            sink.deliver(block, nextIndex - 1);
+            context.deliver(block, nextIndex - 1);
         }
     }
 
@@ -221,7 +221,7 @@ final class Sequencer implements Protocol {
     }
 
     private void deliver(Item item) {
-        if (stopped || sink.isOver()) {
+        if (stopped || context.isOver()) {
             return;
         }
         Block block = item.block(bug.told(item));
@@ -230,11 +230,11 @@ final class Sequencer implements Protocol {
         }
         boolean isMine = ordinal() == item.origin();
         if (!isMine || item.level() != Delivery.BEST_EFFORT) {
-            sink.deliver(block, item.indexes() == 0 ? nextIndex - 1 : nextIndex);
+            context.deliver(block, item.indexes() == 0 ? nextIndex - 1 : nextIndex);
         }
         nextIndex += item.indexes();
         if (bug == Bug.DELIVERS_TWICE && item.number() == 3) {
-            sink.deliver(block, item.indexes() == 0 ? nextIndex - 1 : nextIndex);
+            context.deliver(block, item.indexes() == 0 ? nextIndex - 1 : nextIndex);
             nextIndex += item.indexes();
         }
         if (isMine && !own.isEmpty()) {
@@ -254,7 +254,7 @@ final class Sequencer implements Protocol {
     void install(Item.Proposal proposal, long now) {
         if (!proposal.view().contains(self) && bug != Bug.STAYS) {
             stopped = true;
-            sink.excluded("view " + proposal.view().number() + " is without this member");
+            context.excluded("view " + proposal.view().number() + " is without this member");
             return;
         }
         held = new ArrayList<>(held.subList(0, (int) Math.min(held.size(), proposal.base())));
@@ -264,7 +264,7 @@ final class Sequencer implements Protocol {
             deliverUpTo(held.size());
         }
         View next = bug.counted(proposal.view(), self);
-        sink.install(next);
+        context.install(next);
         nextIndex = next.index() + 1;
         if (bug == Bug.DELIVERS_LATE && view().rankOf(self) == 1) {
             cut.forEach(this::deliver);
@@ -317,12 +317,12 @@ final class Sequencer implements Protocol {
 
     Frame send(MemberId to, MessageKind kind, long line, long number) {
         receiver = Optional.of(to);
-        open = sink.frame().putByte(kind.ordinal()).putLong(line).putLong(number);
+        open = context.frame().putByte(kind.ordinal()).putLong(line).putLong(number);
         return open;
     }
 
     void flush() {
-        receiver.ifPresent(to -> sink.send(to, open));
+        receiver.ifPresent(to -> context.send(to, open));
     }
 
     @Override

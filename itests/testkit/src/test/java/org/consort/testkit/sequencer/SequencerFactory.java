@@ -22,7 +22,7 @@ public record SequencerFactory(Bug bug) implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
-        return new Sequencer(bug, self, sink);
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
+        return new Sequencer(bug, self, context);
     }
 }

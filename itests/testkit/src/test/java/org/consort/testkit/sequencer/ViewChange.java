@@ -56,7 +56,7 @@ final class ViewChange {
     }
 
     void begin(long now) {
-        machine.sink.stalled("");
+        machine.context.stalled("");
         frozen = false;
         promised = Ballot.NONE;
         accepted = Ballot.NONE;
@@ -123,7 +123,7 @@ final class ViewChange {
     void otherView(MemberId from, long line, long number, MessageKind kind) {
         if (kind == MessageKind.EXCLUDED && number > view().number()) {
             machine.stop().forEach(block -> block.slab().release());
-            machine.sink.excluded("told so by " + from);
+            machine.context.excluded("told so by " + from);
         } else if (number < view().number() && kind != MessageKind.EXCLUDED) {
             Proposal next = past.get(List.of(line, number));
             if (next != null && next.view().contains(from)) {
@@ -190,15 +190,15 @@ final class ViewChange {
         view().members().stream().map(Member::id).filter(id -> !isOut(id)).forEach(there::add);
         retryAt = now + RETRY_NANOS;
         if (!hasQuorum(there)) {
-            machine.sink.stalled("only " + there.size() + " of " + view().size() + " members can be reached");
+            machine.context.stalled("only " + there.size() + " of " + view().size() + " members can be reached");
             return;
         }
         // Not before: a late answer to the last ballot must not end it with fewer members than were asked.
         asked = there;
-        machine.sink.stalled("");
+        machine.context.stalled("");
         if (asked.size() == 1 && mayGo(machine.self) && joiners.isEmpty() && accepted.equals(Ballot.NONE)) {
             machine.stop();
-            machine.sink.excluded("the last member left");
+            machine.context.excluded("the last member left");
             return;
         }
         mine = new Ballot(Math.max(mine.attempt(), promised.attempt()) + 1, view().rankOf(machine.self));
@@ -387,7 +387,7 @@ final class ViewChange {
         List<MemberId> leftOut = others().stream()
                 .filter(id -> isOut(id) || !next.orElseThrow().view().contains(id))
                 .toList();
-        if (!machine.sink.leavesOut(leftOut)) {
+        if (!machine.context.leavesOut(leftOut)) {
             // The coordinator begins another ballot.
             return;
         }

@@ -141,7 +141,7 @@ public final class GroupSearch {
     }
 
     /** Nobody was met at an address. */
-    public void refused(TransportAddress address, ChannelHandler.Refusal refusal, String why) {
+    public void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why) {
         seeds.refused(address.seenFrom(paths.main().transport), refusal, why);
     }
 

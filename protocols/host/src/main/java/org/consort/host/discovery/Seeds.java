@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.host.context.HostSettings.Found;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /**
  * What a node that looks for its group knows about each address: who is there, or why nobody is. Decides whether the node may found the
@@ -199,7 +199,7 @@ public final class Seeds {
     }
 
     /** Nobody was met at an address. */
-    void refused(String address, Refusal refusal, String why) {
+    void refused(String address, ConnectFailure refusal, String why) {
         at(address).ifPresent(seed -> {
             switch (refusal) {
                 case NOBODY -> seed.update(Status.NOBODY, "nobody there");
@@ -218,7 +218,7 @@ public final class Seeds {
         });
     }
 
-    private static String remedy(Refusal refusal) {
+    private static String remedy(ConnectFailure refusal) {
         return switch (refusal) {
             case NO_ADDRESS -> "correct the setting 'seeds': the group may be at an address that is misspelt";
             case DENIED -> "have the same 'security' and secrets at this node as there, and restart it";

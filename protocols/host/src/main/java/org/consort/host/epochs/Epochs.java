@@ -51,7 +51,7 @@ public final class Epochs {
         }
 
         Protocol machine() {
-            return Objects.requireNonNull(machine, "the factory used the sink before it had made the machine");
+            return Objects.requireNonNull(machine, "the factory used the context before it had made the machine");
         }
 
         @Override
@@ -60,7 +60,7 @@ public final class Epochs {
                     filled == frame
                             && filled.length() >= FrameKind.HEADER
                             && filled.fields().getInt(1) == (int) number,
-                    "a frame of epoch %d that Sink.frame() did not give, %d bytes: do not clear it",
+                    "a frame of epoch %d that ProtocolContext.frame() did not give, %d bytes: do not clear it",
                     number,
                     filled.length());
             return listener.send(to, stack.path(), filled);
@@ -155,16 +155,16 @@ public final class Epochs {
     }
 
     /** Starts this member's first machine. */
-    public void begin(ResolvedStack stack, EpochStart handover, long nowNanos) {
-        Epoch first = make(stack, handover.epoch(), handover.view());
+    public void begin(ResolvedStack stack, EpochStart epochStart, long nowNanos) {
+        Epoch first = make(stack, epochStart.epoch(), epochStart.view());
         current = first;
-        start(first, handover, false, nowNanos);
+        start(first, epochStart, false, nowNanos);
     }
 
-    private void start(Epoch epoch, EpochStart handover, boolean continues, long nowNanos) {
+    private void start(Epoch epoch, EpochStart epochStart, boolean continues, long nowNanos) {
         epoch.epochLog =
                 listener.openLog(epoch.stack, epoch.machine(), continues).orElse(null);
-        epoch.machine().start(handover, nowNanos);
+        epoch.machine().start(epochStart, nowNanos);
     }
 
     private Epoch make(ResolvedStack stack, long number, View view) {
@@ -228,11 +228,11 @@ public final class Epochs {
     /** Creates the machine of the current epoch only now: it starts with the handover that its stand-in got. */
     public void resume(ResolvedStack stack, View view, long nowNanos) {
         Epoch standing = current();
-        EpochStart handover = ((ProtocolStandIn.Machine) standing.machine()).handOver();
+        EpochStart epochStart = ((ProtocolStandIn.Machine) standing.machine()).handOver();
         Epoch made = make(stack, standing.number, view);
         current = made;
-        start(made, handover, retired.stream().anyMatch(old -> old.epochLog != null), nowNanos);
-        handover.pending().forEach(block -> block.slab().release());
+        start(made, epochStart, retired.stream().anyMatch(old -> old.epochLog != null), nowNanos);
+        epochStart.pending().forEach(block -> block.slab().release());
     }
 
     /** Drops a stand-in that was prepared for the next epoch: the protocol is available again. */

@@ -122,9 +122,10 @@ public final class Joiner {
     }
 
     /** Nobody was met at an address. */
-    public void refused(TransportAddress address, ChannelHandler.Refusal refusal, String why, long nowNanos) {
+    public void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
         search.refused(address, refusal, why);
-        if (refusal == ChannelHandler.Refusal.DENIED && address.transport().equals(state.mainPath().transport)) {
+        if (refusal == ChannelHandler.ConnectFailure.DENIED
+                && address.transport().equals(state.mainPath().transport)) {
             denied = Optional.of(why);
         }
         endRound(nowNanos);

@@ -143,10 +143,10 @@ final class LinkEvents {
     }
 
     /** Nobody was met at an address. */
-    void refused(String address, ChannelHandler.Refusal refusal, String why, NetworkPath on) {
+    void refused(String address, ChannelHandler.ConnectFailure refusal, String why, NetworkPath on) {
         if (context.phase() == Phase.JOINING) {
             joiner.refused(on.address(address), refusal, why, context.now());
-        } else if (refusal == ChannelHandler.Refusal.DENIED) {
+        } else if (refusal == ChannelHandler.ConnectFailure.DENIED) {
             merge.denied(address, why, context.now());
         }
     }

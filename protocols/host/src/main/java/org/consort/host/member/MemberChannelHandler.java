@@ -15,7 +15,7 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -159,7 +159,7 @@ public final class MemberChannelHandler implements ChannelHandler {
     }
 
     @Override
-    public void refused(String address, Refusal refusal, String why) {
+    public void refused(String address, ConnectFailure refusal, String why) {
         handle("a refusal of " + address, to -> to.links.refused(address, refusal, why, path()));
     }
 

@@ -106,14 +106,14 @@ public final class ModelContext implements StateMachineContext {
     }
 
     @Override
-    public void answer(long ballot, ByteBuffer answer) {
+    public void answer(long voteId, ByteBuffer answer) {
         if (answer.remaining() > Tally.ANSWER_LIMIT) {
             throw new IllegalArgumentException("an answer of " + answer.remaining() + " bytes; the limit is "
                     + Tally.ANSWER_LIMIT + ": answer with a digest");
         }
         byte[] copy = new byte[answer.remaining()];
         answer.duplicate().get(copy);
-        execute(() -> votes.answer(ballot, copy));
+        execute(() -> votes.answer(voteId, copy));
     }
 
     @Override

@@ -24,7 +24,7 @@ public enum MissingProtocol implements ProtocolFactory {
     }
 
     @Override
-    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
         throw new IllegalStateException("no protocol is installed");
     }
 }

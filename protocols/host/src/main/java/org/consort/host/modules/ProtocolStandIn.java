@@ -29,7 +29,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
     public void validate(Settings settings, View view) {}
 
     @Override
-    public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
+    public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
         return new Machine();
     }
 
@@ -43,15 +43,15 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
 
         /** What the next version starts with; its blocks are retained for the caller. */
         public EpochStart handOver() {
-            EpochStart handover = kept.orElseThrow();
+            EpochStart epochStart = kept.orElseThrow();
             kept = Optional.empty();
-            return handover;
+            return epochStart;
         }
 
         @Override
-        public void start(EpochStart handover, long nowNanos) {
-            handover.pending().forEach(block -> block.slab().retain());
-            kept = Optional.of(handover);
+        public void start(EpochStart epochStart, long nowNanos) {
+            epochStart.pending().forEach(block -> block.slab().retain());
+            kept = Optional.of(epochStart);
         }
 
         @Override

@@ -54,7 +54,7 @@ public final class CrossThreadChannel implements Channel {
     public CompletableFuture<Void> part(MemberExecutor executor) {
         direct = false;
         handler.part(executor);
-        return real.letGo();
+        return real.releaseSlabs();
     }
 
     @Override
@@ -145,7 +145,7 @@ public final class CrossThreadChannel implements Channel {
     }
 
     @Override
-    public CompletableFuture<Void> letGo() {
-        return real.letGo();
+    public CompletableFuture<Void> releaseSlabs() {
+        return real.releaseSlabs();
     }
 }

@@ -277,7 +277,7 @@ public final class CrossThreadHandler implements ChannelHandler {
     }
 
     @Override
-    public void refused(String address, Refusal refusal, String why) {
+    public void refused(String address, ConnectFailure refusal, String why) {
         hand(() -> handler.refused(address, refusal, why));
     }
 

@@ -40,7 +40,7 @@ public record NullChannel() implements Channel {
     public void close() {}
 
     @Override
-    public CompletableFuture<Void> letGo() {
+    public CompletableFuture<Void> releaseSlabs() {
         return CompletableFuture.completedFuture(null);
     }
 }

@@ -230,10 +230,10 @@ public final class ReplaceableChannel extends ForwardingChannelHandler implement
     }
 
     @Override
-    public CompletableFuture<Void> letGo() {
+    public CompletableFuture<Void> releaseSlabs() {
         Channel over = present;
         if (over != null) {
-            return over.letGo();
+            return over.releaseSlabs();
         }
         // A closed channel holds nothing. There is no thread to complete this on until the next channel is open.
         CompletableFuture<Void> done = new CompletableFuture<>();

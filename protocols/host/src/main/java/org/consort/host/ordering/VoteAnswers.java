@@ -46,22 +46,22 @@ public final class VoteAnswers implements MembershipListener {
     }
 
     /** This member's answer. A joiner that replays the entry that opened a vote has none: it is not in the view that was asked. */
-    public void answer(long ballot, byte[] answer) {
+    public void answer(long voteId, byte[] answer) {
         if (context.phase() != Phase.MEMBER) {
             return;
         }
         boolean abstains = answer.length == 0;
         if (!abstains) {
-            open.put(ballot, answer);
+            open.put(voteId, answer);
         }
         if (context.isEjected()) {
             // Its answers can't be trusted. The others wait for it no longer than for any member that is gone.
             return;
         }
         Protocol protocol = epochs.machine();
-        boolean collects = protocol != null && protocol.vote(ballot, ByteBuffer.wrap(answer));
+        boolean collects = protocol != null && protocol.vote(voteId, ByteBuffer.wrap(answer));
         if (!collects && !abstains) {
-            submitOwn(ballot, answer);
+            submitOwn(voteId, answer);
         }
     }
 
@@ -118,8 +118,8 @@ public final class VoteAnswers implements MembershipListener {
         }
     }
 
-    private void submitOwn(long ballot, byte[] answer) {
-        submit(new Tally(ballot, Map.of(state.ordinal(), ByteBuffer.wrap(answer))));
+    private void submitOwn(long voteId, byte[] answer) {
+        submit(new Tally(voteId, Map.of(state.ordinal(), ByteBuffer.wrap(answer))));
     }
 
     private void submit(Tally tally) {
@@ -150,7 +150,7 @@ public final class VoteAnswers implements MembershipListener {
     }
 
     static Tally read(ByteReader in) {
-        long ballot = in.getLong();
+        long voteId = in.getLong();
         int count = in.count(Integer.MAX_VALUE, 2 * Integer.BYTES);
         Map<Integer, ByteBuffer> answers = new LinkedHashMap<>();
         for (int i = 0; i < count; i++) {
@@ -159,6 +159,6 @@ public final class VoteAnswers implements MembershipListener {
                     ordinal, ByteBuffer.wrap(in.getBytes(Tally.ANSWER_LIMIT)).asReadOnlyBuffer());
         }
         in.atEnd();
-        return new Tally(ballot, answers);
+        return new Tally(voteId, answers);
     }
 }

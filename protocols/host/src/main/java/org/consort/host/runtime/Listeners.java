@@ -25,15 +25,15 @@ public final class Listeners {
     /** A registration. The same listener can have several. */
     private static final class Entry {
         final GroupListener listener;
-        final boolean hearsMessages;
+        final boolean wantsMessages;
 
         Entry(GroupListener listener) {
             this.listener = listener;
-            this.hearsMessages = listener.hearsMessages();
+            this.wantsMessages = listener.wantsMessages();
         }
     }
 
-    /** Adds a listener until the registration is closed. Throws what {@link GroupListener#hearsMessages} throws. */
+    /** Adds a listener until the registration is closed. Throws what {@link GroupListener#wantsMessages} throws. */
     public Registration add(GroupListener listener) {
         Entry entry = new Entry(listener);
         change(entries -> entries.add(entry));
@@ -45,7 +45,7 @@ public final class Listeners {
         how.accept(changed);
         all = List.copyOf(changed);
         ofMessages = changed.stream()
-                .filter(entry -> entry.hearsMessages)
+                .filter(entry -> entry.wantsMessages)
                 .map(entry -> entry.listener)
                 .toList();
     }

@@ -4,7 +4,7 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.CrashEvidence;
 
 /** Passes every event of a channel on to the next handler. A subclass overrides the events that concern it. */
@@ -72,7 +72,7 @@ public abstract class ForwardingChannelHandler implements ChannelHandler {
     }
 
     @Override
-    public void refused(String address, Refusal refusal, String why) {
+    public void refused(String address, ConnectFailure refusal, String why) {
         next.refused(address, refusal, why);
     }
 

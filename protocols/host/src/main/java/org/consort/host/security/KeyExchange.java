@@ -177,7 +177,7 @@ final class KeyExchange implements LinkAuthenticator {
         }
 
         @Override
-        public void confirmed(MemberId who, byte[] answer, byte[] confirmation) throws Denied {
+        public void checkConfirmation(MemberId who, byte[] answer, byte[] confirmation) throws Denied {
             if (said.length == 0) {
                 throw new Denied("it answers without a challenge");
             }
@@ -187,7 +187,7 @@ final class KeyExchange implements LinkAuthenticator {
         }
 
         @Override
-        public void stands(MemberId peer) {
+        public void established(MemberId peer) {
             keys.outgoing(peer, own.take());
         }
     }
@@ -208,7 +208,7 @@ final class KeyExchange implements LinkAuthenticator {
         }
 
         @Override
-        public void proven(MemberId from, byte[] hello, byte[] proof) throws Denied {
+        public void checkProof(MemberId from, byte[] hello, byte[] proof) throws Denied {
             byte[] transcript = digest(opening, hello, challenge);
             credentials.check(from.name(), DIALLED, transcript, proof);
             own.agree(opening, 1 + NONCE_BYTES);
@@ -223,7 +223,7 @@ final class KeyExchange implements LinkAuthenticator {
         }
 
         @Override
-        public void stands(MemberId peer) {
+        public void established(MemberId peer) {
             keys.incoming(peer, own.take());
         }
     }

@@ -206,8 +206,8 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     }
 
     @Override
-    public CompletableFuture<Void> letGo() {
-        return inner().letGo();
+    public CompletableFuture<Void> releaseSlabs() {
+        return inner().releaseSlabs();
     }
 
     // ---- in

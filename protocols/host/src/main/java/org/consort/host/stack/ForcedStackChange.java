@@ -269,7 +269,7 @@ public final class ForcedStackChange {
                 token,
                 state.epoch(),
                 state.lastIndex(),
-                undeliveredTail().standing(),
+                undeliveredTail().progress(),
                 whyBlocked(),
                 refusal(stack, by).orElse(""));
     }

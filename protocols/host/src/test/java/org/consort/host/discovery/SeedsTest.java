@@ -12,7 +12,7 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.HostSettings.Found;
 import org.consort.host.state.RetainedState;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.junit.jupiter.api.Test;
 
 class SeedsTest {
@@ -24,7 +24,7 @@ class SeedsTest {
     void the_first_seed_may_be_this_node_under_another_name() {
         seeds.configure(List.of("localhost:7800"), Map.of());
         seeds.newRound();
-        seeds.refused("localhost:7800", Refusal.SELF, "this node");
+        seeds.refused("localhost:7800", ConnectFailure.SELF, "this node");
 
         assertTrue(seeds.mayFound(Found.AUTO, Set.of(), 0), seeds.explain(Found.AUTO));
     }
@@ -33,15 +33,15 @@ class SeedsTest {
     void a_node_that_has_told_another_one_that_it_founds_nothing_waits_for_the_next_round() {
         seeds.configure(List.of("127.0.0.1:7800", "b:7800"), Map.of());
         seeds.newRound();
-        seeds.refused("b:7800", Refusal.SILENT, "no route");
+        seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
         assertEquals(false, seeds.mayFound(Found.AUTO, Set.of(), 0));
         assertEquals(false, seeds.founds());
 
-        seeds.refused("b:7800", Refusal.NOBODY, "");
+        seeds.refused("b:7800", ConnectFailure.NOBODY, "");
         assertEquals(false, seeds.mayFound(Found.AUTO, Set.of(), 0));
 
         seeds.newRound();
-        seeds.refused("b:7800", Refusal.NOBODY, "");
+        seeds.refused("b:7800", ConnectFailure.NOBODY, "");
         assertEquals(true, seeds.mayFound(Found.AUTO, Set.of(), 0));
     }
 
@@ -55,7 +55,7 @@ class SeedsTest {
         gone.forEach(seeds::seek);
         for (int round = 0; round < 10; round++) {
             seeds.newRound();
-            gone.forEach(address -> seeds.refused(address, Refusal.NOBODY, ""));
+            gone.forEach(address -> seeds.refused(address, ConnectFailure.NOBODY, ""));
         }
 
         assertTrue(seeds.seek("10.0.0.2:7800").isPresent());
@@ -84,7 +84,7 @@ class SeedsTest {
     void a_silent_seed_does_not_keep_a_node_from_continuing_with_retained_state() {
         seeds.configure(List.of("127.0.0.1:7800", "e:7800"), Map.of());
         seeds.newRound();
-        seeds.refused("e:7800", Refusal.SILENT, "no route");
+        seeds.refused("e:7800", ConnectFailure.SILENT, "no route");
 
         assertEquals(true, seeds.mayFound(Found.AUTO, Set.of(), 7));
         assertEquals(false, seeds.mayFound(Found.AUTO, Set.of("e"), 7));
@@ -103,7 +103,7 @@ class SeedsTest {
     void found_always_is_not_suggested_once_another_node_has_answered() {
         seeds.configure(List.of("127.0.0.1:7800", "b:7800", "c:7800"), Map.of());
         seeds.newRound();
-        seeds.refused("b:7800", Refusal.SILENT, "no route");
+        seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
         assertTrue(seeds.explain(Found.AUTO).contains("found=always"));
 
         seeds.at("c:7800").orElseThrow().update(Seeds.Status.NOT_IN, "c is not in the group either");

@@ -189,7 +189,7 @@ class MemberExecutorTest {
         public void close() {}
 
         @Override
-        public CompletableFuture<Void> letGo() {
+        public CompletableFuture<Void> releaseSlabs() {
             return new CompletableFuture<>();
         }
     }

@@ -32,7 +32,7 @@ class ListenersTest {
         Registration registration = listeners.add(good);
         GroupListener bad = new GroupListener() {
             @Override
-            public boolean hearsMessages() {
+            public boolean wantsMessages() {
                 throw new IllegalStateException("planted");
             }
         };

@@ -144,7 +144,7 @@ class KeyExchangeTest {
         LinkAuthenticator.Dialled dialled = a.guard.dial();
         LinkAuthenticator.Accepted accepted = b.guard.accept(dialled.opening());
         byte[] proof = dialled.proof(new byte[1], accepted.challenge());
-        assertThrows(Denied.class, () -> dialled.confirmed(TestKeyExchange.B, new byte[1], proof));
+        assertThrows(Denied.class, () -> dialled.checkConfirmation(TestKeyExchange.B, new byte[1], proof));
     }
 
     @Test
@@ -152,7 +152,7 @@ class KeyExchangeTest {
         LinkAuthenticator.Dialled dialled = a.guard.dial();
         byte[] own = Arrays.copyOfRange(dialled.opening(), 1, dialled.opening().length);
         byte[] proof = dialled.proof(new byte[1], own);
-        assertThrows(Denied.class, () -> dialled.confirmed(TestKeyExchange.B, new byte[1], proof));
+        assertThrows(Denied.class, () -> dialled.checkConfirmation(TestKeyExchange.B, new byte[1], proof));
     }
 
     @Test
@@ -175,7 +175,7 @@ class KeyExchangeTest {
         Credentials known = new Credentials(PATH, SECRET.getBytes(StandardCharsets.UTF_8), Optional.empty(), List.of());
         LinkAuthenticator.Dialled dialled = a.guard.dial();
         byte[] stale = known.prove("accepted ", KeyExchange.digest(new byte[0], new byte[] {1}));
-        assertThrows(Denied.class, () -> dialled.confirmed(TestKeyExchange.B, new byte[] {1}, stale));
+        assertThrows(Denied.class, () -> dialled.checkConfirmation(TestKeyExchange.B, new byte[] {1}, stale));
     }
 
     @Test

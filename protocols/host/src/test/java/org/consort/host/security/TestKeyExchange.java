@@ -61,10 +61,10 @@ final class TestKeyExchange {
         LinkAuthenticator.Dialled dialled = dialling.guard.dial();
         LinkAuthenticator.Accepted accepted = accepting.guard.accept(change.of(Token.OPENING, dialled.opening()));
         byte[] proof = dialled.proof(HELLO, change.of(Token.CHALLENGE, accepted.challenge()));
-        accepted.proven(A, change.of(Token.HELLO, HELLO), change.of(Token.PROOF, proof));
+        accepted.checkProof(A, change.of(Token.HELLO, HELLO), change.of(Token.PROOF, proof));
         byte[] confirmation = accepted.confirmation(ANSWER);
-        dialled.confirmed(B, change.of(Token.ANSWER, ANSWER), change.of(Token.CONFIRMATION, confirmation));
-        dialled.stands(B);
-        accepted.stands(A);
+        dialled.checkConfirmation(B, change.of(Token.ANSWER, ANSWER), change.of(Token.CONFIRMATION, confirmation));
+        dialled.established(B);
+        accepted.established(A);
     }
 }

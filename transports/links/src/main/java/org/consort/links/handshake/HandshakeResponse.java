@@ -8,7 +8,7 @@ import org.consort.links.Rejection;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.LinkAuthenticator;
 
 /**
@@ -20,20 +20,21 @@ import org.consort.spi.transport.LinkAuthenticator;
  * @param extension up to 8 numbers that the transport defines, and has to check
  */
 public record HandshakeResponse(
-        Optional<Refusal> refusal, Optional<MemberId> who, String why, List<Integer> extension) {
+        Optional<ConnectFailure> refusal, Optional<MemberId> who, String why, List<Integer> extension) {
 
     /** On the wire, a refusal is its position in this list, counted from 1; 0 means accepted. Only append to this list. */
-    private static final List<Refusal> CODES = List.of(
-            Refusal.NO_SUCH_GROUP,
-            Refusal.OTHER_MEMBER,
-            Refusal.SAME_NAME,
-            Refusal.INCOMPATIBLE,
-            Refusal.SELF,
-            Refusal.SILENT,
-            Refusal.DENIED);
+    private static final List<ConnectFailure> CODES = List.of(
+            ConnectFailure.NO_SUCH_GROUP,
+            ConnectFailure.OTHER_MEMBER,
+            ConnectFailure.SAME_NAME,
+            ConnectFailure.INCOMPATIBLE,
+            ConnectFailure.SELF,
+            ConnectFailure.SILENT,
+            ConnectFailure.DENIED);
 
     /** Refusals that only a member of the group can give: so it names itself, and proves its identity if the channel has a guard. */
-    private static final Set<Refusal> OF_A_MEMBER = Set.of(Refusal.OTHER_MEMBER, Refusal.SAME_NAME, Refusal.SELF);
+    private static final Set<ConnectFailure> OF_A_MEMBER =
+            Set.of(ConnectFailure.OTHER_MEMBER, ConnectFailure.SAME_NAME, ConnectFailure.SELF);
 
     /** Accepts a request. */
     public static HandshakeResponse accepted(MemberId self, List<Integer> extension) {
@@ -65,7 +66,8 @@ public record HandshakeResponse(
         if (code > CODES.size()) {
             throw new MalformedException("a response of unknown type " + code);
         }
-        Optional<Refusal> refusal = code == MessageType.ACCEPTED ? Optional.empty() : Optional.of(CODES.get(code - 1));
+        Optional<ConnectFailure> refusal =
+                code == MessageType.ACCEPTED ? Optional.empty() : Optional.of(CODES.get(code - 1));
         Optional<MemberId> who = HandshakeFields.member(body);
         boolean isOfMember = refusal.map(OF_A_MEMBER::contains).orElse(true);
         body.check(who.isPresent() || !isOfMember, "a response that only a member can give, and that names no member");

@@ -223,7 +223,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
             refuse(context.channels().unknown(request.group()));
             return;
         }
-        Optional<LinkAuthenticator> guard = group.get().request().guard();
+        Optional<LinkAuthenticator> guard = group.get().request().authenticator();
         if (guard.isEmpty()) {
             respond(request, group.get());
             return;
@@ -235,7 +235,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
 
     private void proof(Challenged<C> who, ByteReader body) throws Denied {
         body.check(body.getByte() == MessageType.PROOF, "no answer to a challenge");
-        who.exchange().proven(who.request().from(), who.body(), HandshakeFields.rest(body));
+        who.exchange().checkProof(who.request().from(), who.body(), HandshakeFields.rest(body));
         exchange = Optional.of(who.exchange());
         respond(who.request(), who.group());
     }

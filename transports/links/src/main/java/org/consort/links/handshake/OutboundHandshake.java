@@ -13,7 +13,7 @@ import org.consort.links.Resolver;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
-import org.consort.spi.transport.ChannelHandler.Refusal;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.jspecify.annotations.Nullable;
@@ -85,11 +85,14 @@ public abstract class OutboundHandshake implements DialAttempt {
         timer = loop.schedule(this::timedOut, TimeUnit.MILLISECONDS.toNanos(context.handshakeMillis()));
         Optional<Endpoint> endpoint = Endpoint.parse(address).filter(e -> e.port() > 0);
         if (endpoint.isEmpty()) {
-            fail(Refusal.NO_ADDRESS, "'" + address + "' is no address; it must be host:port or [IPv6]:port");
+            fail(ConnectFailure.NO_ADDRESS, "'" + address + "' is no address; it must be host:port or [IPv6]:port");
             return;
         }
         context.resolver()
-                .resolve(endpoint.get(), loop, new Resolver.Answer(this::resolved, why -> fail(Refusal.SILENT, why)));
+                .resolve(
+                        endpoint.get(),
+                        loop,
+                        new Resolver.Answer(this::resolved, why -> fail(ConnectFailure.SILENT, why)));
     }
 
     private void resolved(InetSocketAddress to) {
@@ -105,7 +108,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     protected final boolean failsIfSelfConnected(SocketAddress local, SocketAddress remote) {
         boolean isSelf = local.equals(remote);
         if (isSelf) {
-            fail(Refusal.NOBODY, "nothing listens there");
+            fail(ConnectFailure.NOBODY, "nothing listens there");
         }
         return isSelf;
     }
@@ -138,17 +141,17 @@ public abstract class OutboundHandshake implements DialAttempt {
             }
         } catch (MalformedException e) {
             context.counters().badHandshakes.increment();
-            fail(Refusal.INCOMPATIBLE, "the answering node sent an invalid handshake: " + e.getMessage());
+            fail(ConnectFailure.INCOMPATIBLE, "the answering node sent an invalid handshake: " + e.getMessage());
         } catch (Denied e) {
             context.counters().deniedHandshakes.increment();
-            fail(Refusal.DENIED, "the answering node could not be authenticated: " + e.getMessage());
+            fail(ConnectFailure.DENIED, "the answering node could not be authenticated: " + e.getMessage());
         }
     }
 
     private void read(HandshakeFraming.Message message, ByteBuffer rest) throws Denied {
         if (message.major() != framing.major()) {
             fail(
-                    Refusal.INCOMPATIBLE,
+                    ConnectFailure.INCOMPATIBLE,
                     "it speaks wire version " + message.version() + ", this node " + framing.version());
         } else if (message.type() == MessageType.CHALLENGE) {
             challenge(message.body());
@@ -172,12 +175,12 @@ public abstract class OutboundHandshake implements DialAttempt {
         // A response that names no member proves nothing either way.
         if (exchange.isPresent() && who.isPresent()) {
             byte[] fields = start.getRaw(body.position() - start.position());
-            exchange.get().confirmed(who.get(), fields, HandshakeFields.rest(body));
+            exchange.get().checkConfirmation(who.get(), fields, HandshakeFields.rest(body));
         }
         if (response.refusal().isPresent()) {
             fail(response.refusal().get(), who, response.why());
         } else if (who.isEmpty() || !request.expected().map(who.get()::equals).orElse(true)) {
-            fail(Refusal.OTHER_MEMBER, who, "it is another member than the one dialled");
+            fail(ConnectFailure.OTHER_MEMBER, who, "it is another member than the one dialled");
         } else {
             end();
             outcome.met(accepted(response, rest), who.get());
@@ -200,15 +203,15 @@ public abstract class OutboundHandshake implements DialAttempt {
         String hint = isPadded
                 ? " after it had connected: the node hangs, or the network drops large packets (check the MTU)"
                 : "";
-        fail(Refusal.SILENT, "no answer within " + context.handshakeMillis() + " ms" + hint);
+        fail(ConnectFailure.SILENT, "no answer within " + context.handshakeMillis() + " ms" + hint);
     }
 
     /** Closes the connection and reports the failure, unless the attempt is done. */
-    protected final void fail(Refusal refusal, String why) {
+    protected final void fail(ConnectFailure refusal, String why) {
         fail(refusal, Optional.empty(), why);
     }
 
-    private void fail(Refusal refusal, Optional<MemberId> who, String why) {
+    private void fail(ConnectFailure refusal, Optional<MemberId> who, String why) {
         if (!done) {
             cancel();
             outcome.failed(refusal, who, why);
