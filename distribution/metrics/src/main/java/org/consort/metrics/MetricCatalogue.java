@@ -43,7 +43,7 @@ final class MetricCatalogue {
                     "Number of leader or sequencer changes seen, sampled once per second."),
             counter(
                     "consort_group_rejoins",
-                    "lives.ended",
+                    "rejoins",
                     "Number of times this node lost its membership and rejoined."),
             counter(
                     "consort_group_ejections",

@@ -134,7 +134,7 @@ class TransportMigrationTest {
         }
         for (Group group : groups) {
             assertEquals(3, group.view().size());
-            assertEquals("0", group.statistics().get("lives.ended"), "nobody fell out: " + group.statistics());
+            assertEquals("0", group.statistics().get("rejoins"), "nobody fell out: " + group.statistics());
         }
         report(all);
     }

@@ -193,7 +193,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
     }
 
     private void rejoin(String why, List<String> learned, long waitNanos) {
-        host.counters().add(Count.LIVES_ENDED);
+        host.counters().add(Count.REJOINS);
         status.reincarnate(nextIdentity(
                 self().name(), Math.max(host.notes().latestIncarnation(), self().incarnation()), host.environment()));
         String when = waitNanos == 0 ? "" : " in " + waitNanos / 1_000_000 + " ms, since this happens again and again";

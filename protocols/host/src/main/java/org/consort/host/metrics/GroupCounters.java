@@ -30,7 +30,7 @@ public final class GroupCounters {
         TRANSFER_RECEIVED_BYTES,
         /** How often the member that orders the log has changed, checked once a second. */
         LEADER_CHANGES,
-        LIVES_ENDED,
+        REJOINS,
         /** Members that models ejected, this one or others. */
         EJECTIONS,
         DIVERGENCES,

@@ -239,7 +239,7 @@ public final class LogStorage implements EpochLog.Owner {
         LogCompactor compactor = present;
         if (compactor != null) {
             EpochLog epochLog = compactor.epochLog();
-            into.put("storage.chapter", String.valueOf(epochLog.number()));
+            into.put("storage.log.number", String.valueOf(epochLog.number()));
             into.put("storage.generation", String.valueOf(epochLog.generation()));
             into.put("storage.log.bytes", String.valueOf(epochLog.bytes()));
             into.put("storage.waiting.bytes", String.valueOf(epochLog.waitingBytes()));
