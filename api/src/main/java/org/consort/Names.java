@@ -10,7 +10,7 @@ final class Names {
                 || name.length() > MemberId.NAME_LIMIT
                 || !name.chars().allMatch(Names::allowed)) {
             throw new IllegalArgumentException(what + " '" + name + "': use 1 to " + MemberId.NAME_LIMIT
-                    + " characters of letters, digits, '.', '_' and '-'");
+                    + " characters (letters, digits, '.', '_' or '-')");
         }
         return name;
     }

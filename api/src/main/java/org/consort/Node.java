@@ -58,9 +58,9 @@ public interface Node extends AutoCloseable {
         return ServiceLoader.load(NodeFactory.class, Node.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(
-                        () -> new IllegalStateException("no Consort host found: add org.consort:consort-host and a "
-                                + "transport, for example org.consort:consort-tcp, to the class path; in an OSGi container, "
-                                + "take the org.consort.Group service instead"))
+                        () -> new IllegalStateException(
+                                "no Consort host found: add org.consort:consort-host and a transport, for example org.consort:consort-tcp,"
+                                        + " to the class path; in an OSGi container, use the org.consort.Group service instead"))
                 .start(settings);
     }
 }

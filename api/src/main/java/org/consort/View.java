@@ -95,7 +95,7 @@ public record View(
      */
     public static long forcedLine(long line, long drawn) {
         if (forces(line) == forces(~0L)) {
-            throw new IllegalStateException("a line can be forced " + forces(line) + " times, and no more");
+            throw new IllegalStateException("a line can be forced at most " + forces(line) + " times");
         }
         return siblingLine(line + (1L << FORCES_SHIFT), drawn);
     }

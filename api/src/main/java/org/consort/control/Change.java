@@ -35,12 +35,12 @@ public record Change(
         requireNonNull(target, "target");
         requireNonNull(rule, "rule");
         if (argument.remaining() > ARGUMENT_LIMIT) {
-            throw new IllegalArgumentException("change of type '" + type + "': argument of " + argument.remaining()
+            throw new IllegalArgumentException("change of type '" + type + "': the argument has " + argument.remaining()
                     + " bytes; the limit is " + ARGUMENT_LIMIT + ": refer to larger data by name");
         }
         if (timeout.toMillis() < 1 || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new IllegalArgumentException(
-                    "change of type '" + type + "': time limit " + timeout + "; use 1 ms to " + MAX_TIMEOUT);
+                    "change of type '" + type + "': invalid time limit " + timeout + "; use 1 ms to " + MAX_TIMEOUT);
         }
     }
 

@@ -16,8 +16,8 @@ final class ConditionParser {
     ConditionParser(String text) {
         this.text = text;
         if (text.length() > Condition.TEXT_LIMIT) {
-            throw new IllegalArgumentException("condition of " + text.length() + " characters; the most is "
-                    + Condition.TEXT_LIMIT + ": give members a property that says the same");
+            throw new IllegalArgumentException("the condition has " + text.length() + " characters; the limit is "
+                    + Condition.TEXT_LIMIT + ": give the members a property that expresses it");
         }
     }
 
@@ -99,7 +99,7 @@ final class ConditionParser {
                 return word.toString();
             }
         }
-        throw expected("a closing quote for the one");
+        throw expected("a closing quote for the quote");
     }
 
     private boolean keyword(String keyword) {

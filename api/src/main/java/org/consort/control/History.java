@@ -62,8 +62,8 @@ public record History(HistoryHead head, List<HistoryRecord> records) {
         Optional<String> theirs = other.hashAt(last);
         if (mine.isEmpty() || theirs.isEmpty()) {
             return new Comparison.Unknown(
-                    "record " + last + " is the last that both have, but one no longer keeps it: keep "
-                            + "more records by the setting control.history.records");
+                    "the last common record is " + last
+                            + ", but one history no longer keeps it: keep more records with the setting control.history.records");
         }
         return mine.equals(theirs) ? extent(other) : firstDifference(other, last);
     }
@@ -77,7 +77,7 @@ public record History(HistoryHead head, List<HistoryRecord> records) {
     private Comparison firstDifference(History other, long last) {
         long oldest = Math.max(oldestKept(), other.oldestKept());
         if (oldest > last) {
-            return new Comparison.Unknown("they differ, but no record that both have is kept by both");
+            return new Comparison.Unknown("the histories differ, but they no longer keep a common record to compare");
         }
         long low = oldest;
         long high = last;

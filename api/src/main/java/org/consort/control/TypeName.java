@@ -10,7 +10,7 @@ final class TypeName {
     static String check(String what, String name) {
         if (name.isEmpty() || name.length() > LIMIT || !name.chars().allMatch(TypeName::allowed)) {
             throw new IllegalArgumentException(
-                    what + " '" + name + "': use 1 to " + LIMIT + " characters of letters, digits, '.', '_' and '-'");
+                    what + " '" + name + "': use 1 to " + LIMIT + " characters (letters, digits, '.', '_' or '-')");
         }
         return name;
     }

@@ -21,8 +21,8 @@ public final class Key implements Comparable<Key> {
 
     private Key(byte[] bytes) {
         if (bytes.length > LIMIT) {
-            throw new IllegalArgumentException(
-                    "a key of " + bytes.length + " bytes: use " + LIMIT + " at most, or a digest of it");
+            throw new IllegalArgumentException("a key of " + bytes.length + " bytes exceeds the limit of " + LIMIT
+                    + ": use a shorter key, such as a digest");
         }
         this.bytes = bytes;
     }

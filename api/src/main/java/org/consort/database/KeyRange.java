@@ -17,8 +17,8 @@ public record KeyRange(Key from, Optional<Key> to) {
      */
     public KeyRange {
         if (to.isPresent() && to.get().compareTo(from) <= 0) {
-            throw new IllegalArgumentException("a range from " + from + " to " + to.get()
-                    + " contains no key: its end must be greater than its beginning");
+            throw new IllegalArgumentException(
+                    "the range from " + from + " to " + to.get() + " is empty: its end must be greater than its start");
         }
     }
 

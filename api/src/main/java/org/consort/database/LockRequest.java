@@ -43,8 +43,8 @@ public record LockRequest(
     public LockRequest {
         scopes = List.copyOf(scopes);
         if (scopes.isEmpty() || scopes.size() > MAX_SCOPES) {
-            throw new IllegalArgumentException("a lock request has 1 to " + MAX_SCOPES + " scopes, not " + scopes.size()
-                    + ": lock a range instead");
+            throw new IllegalArgumentException("a lock request must have 1 to " + MAX_SCOPES + " scopes, not "
+                    + scopes.size() + ": lock a range instead");
         }
         lease.ifPresent(time -> check("lease", time, Duration.ofMillis(1)));
         timeout.ifPresent(time -> check("timeout", time, Duration.ZERO));
@@ -99,7 +99,7 @@ public record LockRequest(
     private static void check(String what, Duration time, Duration least) {
         if (time.compareTo(least) < 0 || time.compareTo(MAX_DURATION) > 0) {
             throw new IllegalArgumentException(
-                    "a " + what + " of " + time + ": use " + least + " to " + MAX_DURATION.toDays() + " days");
+                    "invalid " + what + " " + time + ": use " + least + " to " + MAX_DURATION.toDays() + " days");
         }
     }
 }

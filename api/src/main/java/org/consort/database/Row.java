@@ -35,7 +35,8 @@ public record Row(Key key, ByteBuffer value, long revision) {
      */
     public long number() {
         if (value.remaining() != Long.BYTES) {
-            throw new IllegalStateException("row " + key + " has " + value.remaining() + " bytes: no number");
+            throw new IllegalStateException(
+                    "row " + key + " has " + value.remaining() + " bytes, so it is not a number");
         }
         return value().getLong();
     }

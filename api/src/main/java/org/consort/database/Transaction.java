@@ -37,15 +37,16 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
     public Transaction {
         steps = List.copyOf(steps);
         if (steps.isEmpty() || steps.size() > MAX_STEPS) {
-            throw new IllegalArgumentException("a transaction has 1 to " + MAX_STEPS + " steps, not " + steps.size());
+            throw new IllegalArgumentException(
+                    "a transaction must have 1 to " + MAX_STEPS + " steps, not " + steps.size());
         }
         if (unlocks && lock.isEmpty()) {
             throw new IllegalArgumentException("a transaction without a lock has none to release");
         }
         long bytes = steps.stream().mapToLong(Transaction::bytesOf).sum();
         if (bytes > MAX_BYTES) {
-            throw new IllegalArgumentException(
-                    "a transaction of " + bytes + " bytes: use " + MAX_BYTES + " at most, or several under one lock");
+            throw new IllegalArgumentException("a transaction of " + bytes + " bytes exceeds the limit of " + MAX_BYTES
+                    + ": split it into several transactions under one lock");
         }
     }
 
@@ -110,7 +111,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
          */
         public Builder put(String table, Key key, byte[] value, Duration timeToLive) {
             if (timeToLive.compareTo(Duration.ofMillis(1)) < 0 || timeToLive.compareTo(LockRequest.MAX_DURATION) > 0) {
-                throw new IllegalArgumentException("a time to live of " + timeToLive + ": use 1 ms to "
+                throw new IllegalArgumentException("invalid time to live " + timeToLive + ": use 1 ms to "
                         + LockRequest.MAX_DURATION.toDays() + " days");
             }
             return add(new TransactionStep.Put(table, checked(key), checked(value), Optional.of(timeToLive)));
@@ -177,22 +178,22 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
 
         private static Key checked(Key key) {
             if (key.length() == 0) {
-                throw new IllegalArgumentException("an empty key: use one of 1 to " + Key.LIMIT + " bytes");
+                throw new IllegalArgumentException("the key is empty: use 1 to " + Key.LIMIT + " bytes");
             }
             return key;
         }
 
         private static long checked(long revision) {
             if (revision < 0) {
-                throw new IllegalArgumentException("revision " + revision + ": use one that was read, or 0");
+                throw new IllegalArgumentException("invalid revision " + revision + ": use one that was read, or 0");
             }
             return revision;
         }
 
         private static ByteBuffer checked(byte[] value) {
             if (value.length > MAX_VALUE_BYTES) {
-                throw new IllegalArgumentException("a value of " + value.length + " bytes: use " + MAX_VALUE_BYTES
-                        + " at most, or several rows in one transaction");
+                throw new IllegalArgumentException("a value of " + value.length + " bytes exceeds the limit of "
+                        + MAX_VALUE_BYTES + ": split it into several rows and write them in one transaction");
             }
             return ByteBuffer.wrap(value.clone()).asReadOnlyBuffer();
         }

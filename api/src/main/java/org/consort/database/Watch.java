@@ -29,7 +29,7 @@ public final class Watch extends WatchCursor.Owner {
      */
     public static Watch from(long revision, String table, KeyRange range) {
         if (revision < 1) {
-            throw new IllegalArgumentException("revision " + revision + ": the first is 1");
+            throw new IllegalArgumentException("invalid revision " + revision + ": revisions start at 1");
         }
         return new Watch(table, range, revision - 1);
     }

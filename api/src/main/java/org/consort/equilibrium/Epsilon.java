@@ -7,7 +7,7 @@ final class Epsilon {
 
     static void check(double epsilon) {
         if (!(epsilon > 0) || Double.isInfinite(epsilon)) {
-            throw new IllegalArgumentException("an ε of " + epsilon + ": use a positive number");
+            throw new IllegalArgumentException("invalid ε " + epsilon + ": use a positive number");
         }
     }
 }

@@ -21,8 +21,8 @@ record DeferredRead<T>(long offset, int length, BiFunction<RegionView, StoreBuff
                 if (offset < 0 || offset > here.sizeBytes() - length) {
                     throw new RejectedException(
                             MemoryError.OUT_OF_RANGE,
-                            "region '" + region + "' has " + here.sizeBytes() + " bytes by now, not " + length + " at "
-                                    + offset);
+                            "region '" + region + "' now has " + here.sizeBytes() + " bytes, too few to read " + length
+                                    + " at offset " + offset);
                 }
                 return look.apply(here, seen);
             };

@@ -262,8 +262,8 @@ public final class Region {
 
     private static void checkAligned(NumberType<?> type, long offset) {
         if (offset % type.width() != 0) {
-            throw new IllegalArgumentException(
-                    "an atomic operation on a " + type + " at " + offset + ": use a multiple of " + type.width());
+            throw new IllegalArgumentException("an atomic operation on a " + type + " at offset " + offset
+                    + " is not aligned: use a multiple of " + type.width());
         }
     }
 
@@ -317,8 +317,8 @@ public final class Region {
 
     private RegionView checked(RegionView here, long offset, long length) {
         if (offset < 0 || offset > here.sizeBytes() - length) {
-            throw new IndexOutOfBoundsException(length + " bytes at " + offset + " of region '" + name + "', which has "
-                    + here.sizeBytes() + " bytes");
+            throw new IndexOutOfBoundsException(length + " bytes at offset " + offset + " are outside region '" + name
+                    + "', which has " + here.sizeBytes() + " bytes");
         }
         return here;
     }
@@ -326,7 +326,7 @@ public final class Region {
     private static void checkLength(int length) {
         if (length < 0 || length > MAX_READ_BYTES) {
             throw new IllegalArgumentException(
-                    length + " bytes at once: read 0 to " + MAX_READ_BYTES + ", and more in parts");
+                    length + " bytes can't be read at once: read 0 to " + MAX_READ_BYTES + " bytes at a time");
         }
     }
 

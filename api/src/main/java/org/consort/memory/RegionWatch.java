@@ -31,8 +31,8 @@ public final class RegionWatch extends WatchCursor.Owner {
      */
     public static RegionWatch of(String region, long offset, long length) {
         if (offset < 0 || length < 1) {
-            throw new IllegalArgumentException("a watch of " + length + " bytes from " + offset
-                    + " on: use an offset of 0 at least, and 1 byte at least");
+            throw new IllegalArgumentException("invalid watch of " + length + " bytes at offset " + offset
+                    + ": use an offset of at least 0 and a length of at least 1");
         }
         return new RegionWatch(region, offset, length);
     }

@@ -215,9 +215,8 @@ public final class Session {
             if (own.cost() + more > MAX_WRITE_SET_BYTES) {
                 throw new RejectedException(
                         MemoryError.LIMIT,
-                        "the session has written " + own.cost()
-                                + " bytes that are not released, or not yet decided, and " + bytes
-                                + " more would be too many: release, and wait for the reply");
+                        "the session has written " + own.cost() + " bytes that are unreleased or undecided, and "
+                                + bytes + " more would exceed its limit: release them, and wait for the result");
             }
         }
         clean = false;

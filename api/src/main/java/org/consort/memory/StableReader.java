@@ -102,7 +102,6 @@ final class StableReader {
         return new RejectedException(
                 MemoryError.NO_SUCH_REGION,
                 "there is no region '" + region
-                        + "' at this member: create it with its size; this waits until it exists here, no"
-                        + " matter who creates it");
+                        + "' on this member: create it with its size, which waits until the region exists here, even if another member creates it");
     }
 }

@@ -28,7 +28,7 @@ public sealed interface StalenessBound {
          */
         public Age {
             if (age.isNegative() || age.compareTo(MAX_AGE) > 0) {
-                throw new IllegalArgumentException("an age of " + age + ": use 0 to " + MAX_AGE);
+                throw new IllegalArgumentException("invalid age " + age + ": use 0 to " + MAX_AGE);
             }
         }
     }
@@ -47,7 +47,7 @@ public sealed interface StalenessBound {
          */
         public Behind {
             if (entries < 0) {
-                throw new IllegalArgumentException(entries + " entries behind: use 0 at least");
+                throw new IllegalArgumentException(entries + " entries behind is invalid: use 0 or more");
             }
         }
     }

@@ -28,9 +28,11 @@ public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long me
      * @throws IllegalArgumentException says what is wrong
      */
     public JobLimits {
-        time.ifPresent(limit -> check(limit.toMillis() >= 1, "a time limit of " + limit + ": use 1 ms at least"));
-        cpu.ifPresent(limit -> check(limit.toSeconds() >= 1, "a CPU limit of " + limit + ": use 1 s at least"));
-        check(memoryBytes >= 0, "a memory limit of " + memoryBytes + " bytes: use 0 for none");
+        time.ifPresent(limit -> check(limit.toMillis() >= 1, "invalid time limit " + limit + ": use at least 1 ms"));
+        cpu.ifPresent(limit -> check(limit.toSeconds() >= 1, "invalid CPU limit " + limit + ": use at least 1 s"));
+        check(
+                memoryBytes >= 0,
+                "invalid memory limit of " + memoryBytes + " bytes: use a positive number, or 0 for no limit");
         check(
                 outputBytes >= 0 && outputBytes <= MAX_OUTPUT_BYTES,
                 outputBytes + " bytes of output: 0 to " + MAX_OUTPUT_BYTES + " can be kept");

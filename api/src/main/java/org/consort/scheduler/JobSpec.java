@@ -52,26 +52,25 @@ public record JobSpec(
         after = List.copyOf(after);
         check(
                 ID.matcher(id).matches(),
-                "'" + id + "' is not a valid job id: use 1 to 64 of letters, digits, '.', '_', '-'");
+                "'" + id + "' is not a valid job id: use 1 to 64 letters, digits, '.', '_' or '-'");
         check(!command.isEmpty() && !command.get(0).isEmpty(), "job '" + id + "' has no command");
         check(
                 after.size() <= MAX_COUNT,
-                "job '" + id + "' comes after " + after.size() + " jobs: " + MAX_COUNT + " at most");
+                "job '" + id + "' depends on " + after.size() + " jobs; the limit is " + MAX_COUNT);
         check(attempts >= 1 && attempts <= MAX_COUNT, attempts + " attempts: use 1 to " + MAX_COUNT);
         List<String> texts = new ArrayList<>(command);
         directory.ifPresent(texts::add);
         environment.forEach((name, value) -> {
-            check(
-                    !name.isEmpty() && name.indexOf('=') < 0,
-                    "'" + name + "' is not a valid name of an environment variable");
+            check(!name.isEmpty() && name.indexOf('=') < 0, "'" + name + "' is not a valid environment variable name");
             texts.add(name);
             texts.add(value);
         });
-        check(texts.stream().noneMatch(text -> text.indexOf('\0') >= 0), "job '" + id + "' has a zero byte in it");
+        check(texts.stream().noneMatch(text -> text.indexOf('\0') >= 0), "job '" + id + "' contains a zero byte");
         int length = texts.stream().mapToInt(String::length).sum();
         check(
                 length <= MAX_COMMAND_LENGTH,
-                "job '" + id + "' has " + length + " characters: " + MAX_COMMAND_LENGTH + " at most; use a script");
+                "job '" + id + "' has " + length + " characters; the limit is " + MAX_COMMAND_LENGTH
+                        + ": use a script");
     }
 
     /** A job that runs a program once, at any member, with a random id. */

@@ -12,7 +12,7 @@ final class ServiceNames {
     static String check(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "'" + name + "' is no name of a service: use 1 to 64 characters of [A-Za-z0-9._-]");
+                    "'" + name + "' is not a valid service name: use 1 to 64 characters of [A-Za-z0-9._-]");
         }
         return name;
     }

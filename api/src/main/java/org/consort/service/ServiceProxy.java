@@ -19,8 +19,8 @@ final class ServiceProxy implements InvocationHandler {
 
     ServiceProxy(ServiceInvoker invoker, Class<?> type, String name, Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
-            throw new IllegalArgumentException("a timeout of " + timeout + " with service '" + name
-                    + "': use 1 ms at least, or no call could return a result");
+            throw new IllegalArgumentException(
+                    "invalid timeout " + timeout + " for service '" + name + "': use at least 1 ms");
         }
         this.invoker = invoker;
         this.type = type;

@@ -28,13 +28,13 @@ public final class PrivateFile {
     public static String read(Path file) {
         try {
             if (Files.size(file) > LIMIT_BYTES) {
-                throw new IllegalArgumentException(
-                        "the file " + file + " has more than " + LIMIT_BYTES + " bytes: is it the right file?");
+                throw new IllegalArgumentException("the file " + file + " has more than " + LIMIT_BYTES
+                        + " bytes: check that it is the right file");
             }
             if (Files.getFileStore(file).supportsFileAttributeView("posix")
                     && Files.getPosixFilePermissions(file).stream().anyMatch(OTHERS::contains)) {
                 throw new IllegalArgumentException(
-                        "the file " + file + " can be read or changed by others: chmod 600 it");
+                        "the file " + file + " can be read or changed by other users: run chmod 600 on it");
             }
             return Files.readString(file, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
         } catch (IOException e) {

@@ -41,7 +41,7 @@ public final class Settings {
             if (BYTE_ORDER_MARKS.stream().anyMatch(name::startsWith)) {
                 wrong.add("the file begins with a byte order mark: save it as UTF-8 without one");
             } else if (!known.contains(name)) {
-                wrong.add("unknown setting '" + name + "'; nearest known: '" + nearest(name, known) + "'");
+                wrong.add("unknown setting '" + name + "'; closest match: '" + nearest(name, known) + "'");
             }
         }
         if (!wrong.isEmpty()) {

@@ -20,8 +20,8 @@ public final class Utf8 {
         while (at < text.length()) {
             int point = text.codePointAt(at);
             if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-                throw new IllegalArgumentException("a text has an unpaired surrogate at index " + at
-                        + ", which UTF-8 can't represent: cut texts between code points, or use bytes");
+                throw new IllegalArgumentException("a string has an unpaired surrogate at index " + at
+                        + ", which UTF-8 can't represent: split strings between code points, or use bytes");
             }
             at += Character.charCount(point);
         }

@@ -47,13 +47,13 @@ public final class ByteStreamReader {
     /** The next bytes, which have no length before them. */
     public byte[] getRaw(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
-        check(bytes.length == length, "it ends too soon");
+        check(bytes.length == length, "it is truncated");
         return bytes;
     }
 
     /** Reads the next bytes into the start of an array. */
     public void getRaw(byte[] target, int length) throws IOException {
-        check(in.readNBytes(target, 0, length) == length, "it ends too soon");
+        check(in.readNBytes(target, 0, length) == length, "it is truncated");
     }
 
     /** Throws {@link MalformedException} with this message if the condition is false. */

@@ -38,7 +38,7 @@ public final class Names {
     public static String check(String what, String name) {
         if (!isName(name)) {
             throw new IllegalArgumentException(
-                    what + " '" + name + "': use 1 to " + LIMIT + " characters of letters, digits, '.', '_' and '-'");
+                    what + " '" + name + "': use 1 to " + LIMIT + " characters (letters, digits, '.', '_' or '-')");
         }
         return name;
     }

@@ -52,7 +52,7 @@ public record SnapshotFormat(String model, int magic) {
         try {
             in.check(in.fields(Integer.BYTES).getInt() == magic, "it has another format or version");
             S state = content.read(in);
-            in.check(in.fields(Integer.BYTES).getInt() == END, "it does not end where it should");
+            in.check(in.fields(Integer.BYTES).getInt() == END, "it has unexpected bytes at the end");
             return state;
         } catch (MalformedException e) {
             throw new IOException("the snapshot of model '" + model + "' is invalid: " + e.getMessage(), e);

@@ -32,7 +32,7 @@ public record AtomicOperation(Kind kind, long region, long offset, PrimitiveType
     public AtomicOperation {
         boolean isBitwise = kind == Kind.OR || kind == Kind.AND || kind == Kind.XOR;
         if (isBitwise && !type.isIntegral()) {
-            throw new IllegalArgumentException(kind + " of a " + type + ": use a whole number");
+            throw new IllegalArgumentException(kind + " is not supported for a " + type + ": use an integer type");
         }
     }
 

@@ -51,7 +51,7 @@ public interface Model {
     /** The failure of a request that was made before this node has joined the group for the first time. */
     static <T> Outcome.NotExecuted<T> notJoined(Group group) {
         String advice = group.state() == Group.State.LEFT
-                ? "it has given up, so join again"
+                ? "it has stopped trying, so join again"
                 : "wait for it with group.joined().join() before the first request";
         return new Outcome.NotExecuted<>(
                 Outcome.Reason.NOT_A_MEMBER,

@@ -40,7 +40,8 @@ public final class ServiceInterface {
      */
     public ServiceInterface(Class<?> type) {
         if (!type.isInterface()) {
-            throw new IllegalArgumentException(type.getName() + " is not an interface; callers get proxies of one");
+            throw new IllegalArgumentException(
+                    type.getName() + " is not an interface; a service needs one, because callers get proxies");
         }
         this.type = type;
         add(type);
@@ -115,7 +116,7 @@ public final class ServiceInterface {
     public ServiceMethod method(Method called) {
         ServiceMethod method = methods.get(signatures.getOrDefault(erased(called), ""));
         if (method == null) {
-            throw new IllegalArgumentException(called + " is no method of " + type.getName());
+            throw new IllegalArgumentException(called + " is not a method of " + type.getName());
         }
         return method;
     }

@@ -43,7 +43,7 @@ public record ServiceMethod(
         } else if (returnType instanceof ParameterizedType future) {
             return future.getActualTypeArguments()[0];
         }
-        throw new IllegalArgumentException("it does not declare the type with which its future completes: declare "
+        throw new IllegalArgumentException("it does not declare the result type of its future: declare "
                 + TypeArguments.raw(returnType).getSimpleName() + "<TYPE>");
     }
 }

@@ -43,7 +43,7 @@ public record CertificateIdentity(Certificates certificates) {
             }
             put(out, signer.sign());
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("the private key does not sign", e);
+            throw new IllegalStateException("cannot sign with the private key", e);
         }
         return bytes.toByteArray();
     }
@@ -69,10 +69,10 @@ public record CertificateIdentity(Certificates certificates) {
             verifier.initVerify(theirs[0].getPublicKey());
             verifier.update(what);
             if (!verifier.verify(signature)) {
-                throw new Denied("its signature is not that of its certificate");
+                throw new Denied("its signature does not match its certificate");
             }
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new Denied("its certificate or signature makes no sense: " + e.getMessage());
+            throw new Denied("its certificate or signature is malformed: " + e.getMessage());
         }
     }
 
@@ -93,7 +93,7 @@ public record CertificateIdentity(Certificates certificates) {
     private static byte[] part(DataInputStream in) throws IOException {
         int length = in.readUnsignedShort();
         if (length > in.available()) {
-            throw new IOException("a part that is cut off");
+            throw new IOException("a truncated part");
         }
         return in.readNBytes(length);
     }
@@ -108,7 +108,7 @@ public record CertificateIdentity(Certificates certificates) {
                 yield pss;
             }
             case "EdDSA", "Ed25519" -> Signature.getInstance("EdDSA");
-            default -> throw new IllegalArgumentException("keys of kind " + key + "; EC, RSA and Ed25519 are known");
+            default -> throw new IllegalArgumentException("unsupported key type " + key + "; use EC, RSA or Ed25519");
         };
     }
 }

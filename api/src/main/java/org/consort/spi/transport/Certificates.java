@@ -114,7 +114,7 @@ public record Certificates(PrivateKey key, List<X509Certificate> chain, X509Trus
         try {
             trust.checkClientTrusted(theirs, theirs[0].getPublicKey().getAlgorithm());
         } catch (CertificateException e) {
-            throw new Denied("its certificate is not believed: " + e.getMessage());
+            throw new Denied("its certificate is not trusted: " + e.getMessage());
         }
         checkName(member, theirs[0]);
     }
@@ -128,7 +128,7 @@ public record Certificates(PrivateKey key, List<X509Certificate> chain, X509Trus
         try {
             theirs.checkValidity();
         } catch (CertificateException e) {
-            throw new Denied("its certificate is not believed: " + e.getMessage());
+            throw new Denied("its certificate is not trusted: " + e.getMessage());
         }
         if (!names(theirs).contains(member)) {
             throw new Denied("it claims to be '" + member + "', with a certificate for " + names(theirs));

@@ -78,7 +78,7 @@ final class StackCommand {
                             .row(group.name(), stack, changed.epoch(), changed.lastIndex());
         }
         if (outcome instanceof Outcome.NotExecuted<?> refused) {
-            throw new CommandFailure("refused, and nothing has changed: " + refused.detail());
+            throw new CommandFailure("refused, nothing was changed: " + refused.detail());
         }
         if (outcome instanceof Outcome.NotExecuted<?> refused) {
             throw new CommandFailure("refused, nothing was changed: " + refused.detail());

@@ -79,7 +79,7 @@ class ProcessesTest {
         home.run("shell", "stack set quorum").expect(0).says("quorum");
         home.run("shell", "submit hello").expect(0).says("INDEX");
         home.run("shell", "stack set ring").expect(0).says("ring");
-        home.run("shell", "stack set ring windw.bytes=9").expect(1).says("nearest known: 'window.bytes'");
+        home.run("shell", "stack set ring windw.bytes=9").expect(1).says("closest match: 'window.bytes'");
         home.run("shell", "stack set").expect(1).says("specify the protocol to change to");
     }
 

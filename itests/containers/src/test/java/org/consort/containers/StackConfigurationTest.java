@@ -77,7 +77,7 @@ class StackConfigurationTest {
         awaitSaid(a, "# Written by a person.");
 
         configure(b, "protocol = ring", "transport = tcp", "ring.windw.bytes = 9");
-        Await.until("the refusal", () -> b.log().contains("nearest known: 'window.bytes'"), b::log);
+        Await.until("the refusal", () -> b.log().contains("closest match: 'window.bytes'"), b::log);
         awaitSaid(b, "protocol = quorum");
         assertFalse(file(a).contains("windw"), file(a));
 

@@ -163,7 +163,7 @@ class StackChangeTest {
         assertTrue(change("a", ProtocolStack.of("ring")).toString().contains("no protocol 'ring'"));
         assertTrue(change("a", ProtocolStack.of("sequencer").with("windw", "3"))
                 .toString()
-                .contains("nearest known: 'window'"));
+                .contains("closest match: 'window'"));
         assertTrue(change("a", ProtocolStack.of("sequencer")).toString().contains("already"));
     }
 

@@ -32,7 +32,7 @@ class StackRequestsTest {
                     requests.ask(wanted, () -> null, (local, open) -> {}).getNow(new Outcome.Unknown<>("nothing"));
             assertTrue(
                     outcome instanceof Outcome.NotExecuted<?> refused
-                            && (refused.detail().contains("nearest known: 'encrypted'")
+                            && (refused.detail().contains("closest match: 'encrypted'")
                                     || refused.detail().contains("more than 16384 characters")),
                     () -> outcome.toString().substring(0, 80));
         }

@@ -92,11 +92,11 @@ final class AeronClient {
             return Optional.empty();
         }
         if (driver.generation() != generation) {
-            return Optional.of("the media driver was started again");
+            return Optional.of("the media driver was restarted");
         }
         AgentInvoker due = Objects.requireNonNull(conductor);
         boolean gone = open.isClosed() || !due.isRunning();
-        return gone ? Optional.of(lastError.isEmpty() ? "the media driver is gone" : lastError) : Optional.empty();
+        return gone ? Optional.of(lastError.isEmpty() ? "the media driver has stopped" : lastError) : Optional.empty();
     }
 
     int generation() {

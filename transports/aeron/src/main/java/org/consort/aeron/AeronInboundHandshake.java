@@ -107,7 +107,7 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
 
     @Override
     public void connected() {
-        throw new IllegalStateException("an accepted connection connects");
+        throw new IllegalStateException("cannot connect an accepted connection");
     }
 
     @Override

@@ -191,7 +191,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         try {
             return take(nowNanos);
         } catch (OutOfMemoryError e) {
-            lose("no memory for what comes in: " + e.getMessage());
+            lose("no memory for incoming data: " + e.getMessage());
             return 1;
         }
     }
@@ -207,7 +207,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
                 }
             }
         } catch (AeronException e) {
-            refuse("the media driver refuses: " + NetworkErrors.describe(e));
+            refuse("the media driver refused: " + NetworkErrors.describe(e));
             return 1;
         }
         if (subscription != null && subscription.imageCount() > 0) {
@@ -242,10 +242,10 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
                 finish();
             }
         } else if (open != null && (open.isClosed() || open.isEndOfStream())) {
-            why = "its data ended";
+            why = "its data stream ended";
             drain(nowNanos);
         } else if (open != null && hasLastingGap(open, nowNanos)) {
-            spoilt("data behind a gap that is not closed");
+            spoilt("a gap in the data was not filled");
         }
         return messages;
     }
@@ -343,7 +343,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
             return false;
         }
         receiveBuffer.consume(WireFormat.LENGTH_BYTES);
-        why = "the peer said good-bye";
+        why = "the peer closed the link";
         boolean told = state != State.LEAVING;
         if (told) {
             owner.goodbye(this);
@@ -392,7 +392,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
 
     @Override
     public void connected() {
-        throw new IllegalStateException("the control connection of a link connects twice");
+        throw new IllegalStateException("the control connection of a link connected twice");
     }
 
     @Override
@@ -402,7 +402,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
             if (word == WireFormat.GOODBYE_ACK && state == State.LEAVING) {
                 end();
             } else if (word != WireFormat.BELL && word != WireFormat.GOODBYE_ACK) {
-                spoilt("an unknown word " + word);
+                spoilt("an unknown control word " + word);
             }
         }
     }

@@ -100,7 +100,7 @@ final class AeronOutboundHandshake extends OutboundHandshake implements ControlC
     @Override
     protected void send(byte[] message) {
         if (!control().send(message)) {
-            fail(ConnectFailure.SILENT, "it takes no bytes");
+            fail(ConnectFailure.SILENT, "it accepts no data");
         }
     }
 

@@ -116,7 +116,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
                 linkContext.loop().client().sending(registration).ifPresent(this::opened);
             }
         } catch (AeronException e) {
-            fail("the media driver refuses: " + NetworkErrors.describe(e));
+            fail("the media driver refused: " + NetworkErrors.describe(e));
             return 1;
         }
         if (publication != null && publication.isConnected()) {
@@ -126,8 +126,8 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
             return 1;
         }
         if (nowNanos - deadlineNanos > 0) {
-            fail("it answers by TCP, but no UDP comes through to "
-                    + (publication == null ? "it" : publication.channel()) + ": is there a firewall between?");
+            fail("it answers over TCP, but no UDP reaches " + (publication == null ? "it" : publication.channel())
+                    + ": check for a firewall");
         }
         return 0;
     }
@@ -143,7 +143,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     private int goOn() {
         ExclusivePublication open = publication;
         if (open == null || !open.isConnected()) {
-            breakUp("the peer takes no data any more");
+            breakUp("the peer no longer accepts data");
             return 1;
         }
         int before = queue.size();
@@ -208,7 +208,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         }
         stalled = position < 0;
         if (position == Publication.MAX_POSITION_EXCEEDED) {
-            linkContext.loop().execute(() -> breakUp("its log is at its end"));
+            linkContext.loop().execute(() -> breakUp("its log has reached the maximum position"));
         }
         return !stalled;
     }
@@ -328,7 +328,7 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
 
     @Override
     public void connected() {
-        throw new IllegalStateException("the control connection of a link connects twice");
+        throw new IllegalStateException("the control connection of a link connected twice");
     }
 
     @Override
@@ -337,11 +337,11 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
             byte word = in.get();
             if (word == WireFormat.CONTROL_GOODBYE) {
                 control.send(WireFormat.GOODBYE_ACK);
-                breakUp("the peer said good-bye", true);
+                breakUp("the peer closed the link", true);
             } else if (word == WireFormat.GOODBYE_ACK && state == State.LEAVING) {
                 end();
             } else if (word != WireFormat.BELL) {
-                breakUp("the peer sent an unknown word " + word);
+                breakUp("the peer sent an unknown control word " + word);
             }
         }
     }

@@ -107,7 +107,7 @@ final class AeronTransport implements Transport {
     public void close() {
         if (loops.onOne() || listener.isCurrent()) {
             throw new IllegalStateException(
-                    "a transport waits for its threads when it closes: close it from another one");
+                    "a transport cannot be closed from one of its own threads: close it from another thread");
         }
         if (!channels.close()) {
             return;

@@ -23,7 +23,7 @@ public final class AeronTransportFactory implements TransportFactory {
             return new AeronTransport(read);
         } catch (LinkageError e) {
             throw new IllegalStateException(
-                    "transport aeron cannot reach the JVM's memory (" + NetworkErrors.describe(e)
+                    "transport aeron cannot access the JVM's memory (" + NetworkErrors.describe(e)
                             + "): start the JVM with --add-exports java.base/jdk.internal.misc=ALL-UNNAMED",
                     e);
         }

@@ -76,7 +76,7 @@ final class DriverContexts {
                             probe.getOption(StandardSocketOptions.SO_RCVBUF),
                             probe.getOption(StandardSocketOptions.SO_SNDBUF)));
         } catch (IOException e) {
-            throw new UncheckedIOException("transport aeron: no UDP socket can be opened here", e);
+            throw new UncheckedIOException("transport aeron: cannot open a UDP socket", e);
         }
     }
 }

@@ -64,10 +64,10 @@ final class EmbeddedDriver implements AutoCloseable {
         long needed = DRIVER_BYTES + 2 * logBytes(settings.termBytes());
         long free = parent.toFile().isDirectory() ? DriverDirectory.free(parent) : Long.MAX_VALUE;
         if (free < needed) {
-            throw new IllegalStateException("transport aeron: " + parent + " has room for " + mib(free)
-                    + ", but the driver and one peer need " + mib(needed) + ", and each further peer "
-                    + mib(2 * logBytes(settings.termBytes()))
-                    + ": enlarge it (docker: --shm-size), set 'term.bytes' lower, or 'directory' to another place");
+            throw new IllegalStateException(
+                    "transport aeron: " + parent + " has room for " + mib(free) + ", but the driver and one peer need "
+                            + mib(needed) + ", and each additional peer " + mib(2 * logBytes(settings.termBytes()))
+                            + ": enlarge it (docker: --shm-size), lower 'term.bytes', or change 'directory'");
         }
         if (limitBytes < needed) {
             throw new IllegalStateException("transport aeron: setting 'directory.limit.bytes' is " + mib(limitBytes)
@@ -151,7 +151,7 @@ final class EmbeddedDriver implements AutoCloseable {
             AgentInvoker invoker = now.invoker().get();
             int work = invoker.invoke();
             if (!invoker.isRunning()) {
-                throw new IllegalStateException("the media driver has ended");
+                throw new IllegalStateException("the media driver has stopped");
             }
             return work;
         } finally {
@@ -171,7 +171,7 @@ final class EmbeddedDriver implements AutoCloseable {
         if (closed || failed != generation || settings.mode() == DriverMode.EXTERNAL) {
             return;
         }
-        LOG.warn("CONSORT-A103 transport=aeron the media driver is started again: {}", why);
+        LOG.warn("CONSORT-A103 transport=aeron restarting the media driver: {}", why);
         generation++;
         // The clients of the event loops start the next one, as soon as there is room for it.
         end();
@@ -186,13 +186,13 @@ final class EmbeddedDriver implements AutoCloseable {
         long needed = logs * logBytes(termBytes);
         long used = DriverDirectory.bytes(folder);
         if (used + needed > limitBytes) {
-            return Optional.of("the driver's files take " + mib(used) + ", a link " + mib(needed)
+            return Optional.of("the driver's files use " + mib(used) + ", a link needs " + mib(needed)
                     + " more, and 'directory.limit.bytes' is " + mib(limitBytes));
         }
         long free = DriverDirectory.free(folder);
         if (free < needed) {
             return Optional.of(folder.getParent() + " has room for " + mib(free) + ", and a link needs " + mib(needed)
-                    + ": enlarge it, or set 'term.bytes' lower");
+                    + ": enlarge it, or lower 'term.bytes'");
         }
         return Optional.empty();
     }

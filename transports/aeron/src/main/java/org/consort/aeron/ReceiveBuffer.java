@@ -28,7 +28,7 @@ final class ReceiveBuffer {
 
     /** The slab that holds the received data. */
     Slab slab() {
-        return Objects.requireNonNull(slab, "nothing came in");
+        return Objects.requireNonNull(slab, "nothing was received");
     }
 
     /** The offset of the first byte that was not consumed. */

@@ -178,7 +178,7 @@ final class TcpListener implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            throw new UncheckedIOException("the port of " + settings.bind() + " does not close", e);
+            throw new UncheckedIOException("cannot close the port of " + settings.bind(), e);
         }
     }
 }

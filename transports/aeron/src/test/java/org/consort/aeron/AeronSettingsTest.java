@@ -41,8 +41,8 @@ class AeronSettingsTest {
 
     @Test
     void an_unknown_setting_is_answered_with_the_nearest_known_one() {
-        refused("'prot'; nearest known: 'port'", "prot", "7900");
-        refused("nearest known: 'crash.evidence'", "crash.evidense", "true");
+        refused("'prot'; closest match: 'port'", "prot", "7900");
+        refused("closest match: 'crash.evidence'", "crash.evidense", "true");
     }
 
     @Test

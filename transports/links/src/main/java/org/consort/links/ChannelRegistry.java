@@ -80,7 +80,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
             throw new IllegalStateException(here + " is closed");
         }
         if (groups.containsKey(request.group())) {
-            throw new IllegalStateException("group '" + request.group() + "' has a channel of " + here + " already");
+            throw new IllegalStateException("group '" + request.group() + "' already has a channel of " + here);
         }
         C channel = maker.get();
         channel.begin();
@@ -92,14 +92,14 @@ public final class ChannelRegistry<C extends GroupChannel> {
 
     private void check(ChannelRequest request) {
         if (request.frameLimitBytes() < 1 || request.frameLimitBytes() > settings.frameLimitBytes()) {
-            throw new IllegalArgumentException("group '" + request.group() + "' asks for frames of "
+            throw new IllegalArgumentException("group '" + request.group() + "' requests frames of "
                     + request.frameLimitBytes() + " bytes; setting 'frame.limit.bytes' of transport "
                     + settings.transport() + " allows 1 to " + settings.frameLimitBytes());
         }
         int bytes = request.group().getBytes(StandardCharsets.UTF_8).length;
         if (bytes < 1 || bytes > ChannelRequest.GROUP_LIMIT) {
             throw new IllegalArgumentException(
-                    "a group's name has 1 to " + ChannelRequest.GROUP_LIMIT + " bytes: '" + request.group() + "'");
+                    "a group name must have 1 to " + ChannelRequest.GROUP_LIMIT + " bytes: '" + request.group() + "'");
         }
     }
 
@@ -134,7 +134,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
             Thread.currentThread().interrupt();
         } catch (TimeoutException | ExecutionException e) {
             LOG.warn(
-                    "CONSORT-T201 transport={} closing address={} before all good-byes were said: the thread of a group is blocked",
+                    "CONSORT-T201 transport={} closing address={} before all peers were notified: the thread of a group is blocked",
                     settings.transport(),
                     address);
         }

@@ -73,12 +73,13 @@ public record LinkSettings(
         Endpoint bind = new Endpoint(host, port);
         if (host.isEmpty() || Endpoint.parse(bind.toString()).isEmpty()) {
             throw new IllegalArgumentException("transport " + transport + ": setting 'bind' is '" + host
-                    + "'; it must be the name or number of one of this machine's addresses, without a port");
+                    + "'; it must be a host name or IP address of this machine, without a port");
         }
         boolean everywhere = host.equals("0.0.0.0") || host.matches("[0:]+");
         if (everywhere && settings.text("advertised", "").isBlank()) {
-            throw new IllegalArgumentException("transport " + transport + ": setting 'bind' is '" + host
-                    + "', which nobody can dial; set 'advertised' to the address that other nodes reach this one at");
+            throw new IllegalArgumentException(
+                    "transport " + transport + ": setting 'bind' is '" + host
+                            + "', which other nodes cannot connect to; set 'advertised' to the address at which they reach this node");
         }
         return bind;
     }
@@ -113,7 +114,7 @@ public record LinkSettings(
         String remedy = reason.contains("in use")
                 ? "the port is in use by another process: stop it, or choose another port with the setting 'port' of "
                         + "transport " + transport + " (0 for any free one)"
-                : "set 'bind' of transport " + transport + " to the name or number of one of this machine's addresses";
+                : "set 'bind' of transport " + transport + " to a host name or IP address of this machine";
         return "cannot listen on " + bind + ": " + remedy + " (" + reason + ")";
     }
 

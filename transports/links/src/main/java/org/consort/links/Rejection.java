@@ -15,7 +15,7 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
     /** This node is not in that group. */
     public static Rejection stranger(String group) {
         return new Rejection(
-                ConnectFailure.NO_SUCH_GROUP, Optional.empty(), "the node takes part in no group '" + group + "'");
+                ConnectFailure.NO_SUCH_GROUP, Optional.empty(), "the node is not in group '" + group + "'");
     }
 
     /** The dialling node does not belong to the group, or asks for it at another security level. */
@@ -23,7 +23,7 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
         return new Rejection(
                 ConnectFailure.DENIED,
                 Optional.empty(),
-                "the node takes part in the group, but at another security level, or does not believe the dialling one");
+                "the node is in the group, but at another security level, or it does not trust the connecting node");
     }
 
     /** The request was accepted, but the group's channel has closed meanwhile. */
@@ -41,7 +41,7 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
         return new Rejection(
                 ConnectFailure.INCOMPATIBLE,
                 Optional.empty(),
-                "this node speaks wire version " + ours + ", the dialling one " + theirs);
+                "this node speaks wire version " + ours + ", the connecting node " + theirs);
     }
 
     /**
@@ -52,13 +52,13 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
     public static Optional<Rejection> judge(MemberId self, MemberId from, Optional<MemberId> expected) {
         if (from.equals(self)) {
             return Optional.of(
-                    new Rejection(ConnectFailure.SELF, Optional.of(self), "this is the dialling node itself"));
+                    new Rejection(ConnectFailure.SELF, Optional.of(self), "this is the connecting node itself"));
         }
         if (from.name().equals(self.name())) {
             return Optional.of(new Rejection(
                     ConnectFailure.SAME_NAME,
                     Optional.of(self),
-                    "another node in this group has the name '" + self.name() + "'; give each node a name of its own"));
+                    "another node in this group has the name '" + self.name() + "'; give each node a unique name"));
         }
         return expected.filter(wanted -> !wanted.equals(self))
                 .map(wanted -> new Rejection(ConnectFailure.OTHER_MEMBER, Optional.of(self), "this is " + self));

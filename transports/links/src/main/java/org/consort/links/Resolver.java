@@ -61,7 +61,7 @@ public final class Resolver implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(endpoint.host(), endpoint.port());
         try {
             if (address.isUnresolved()) {
-                loop.execute(() -> answer.unknown.accept("the host name '" + endpoint.host() + "' is not known"));
+                loop.execute(() -> answer.unknown.accept("unknown host '" + endpoint.host() + "'"));
             } else {
                 loop.execute(() -> answer.found.accept(address));
             }

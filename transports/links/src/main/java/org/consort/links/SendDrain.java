@@ -45,7 +45,7 @@ final class SendDrain {
 
     private void giveUp() {
         if (waiting > 0) {
-            links.forEach(link -> link.breakUp("the peer did not take the queued data in time"));
+            links.forEach(link -> link.breakUp("the peer did not read the queued data in time"));
         }
     }
 }

@@ -91,7 +91,7 @@ final class EventLoops {
                 thread.join(END_MILLIS);
                 if (thread.isAlive()) {
                     LOG.error(
-                            "CONSORT-T201 {} did not end within {} ms: a handler of its groups blocks",
+                            "CONSORT-T201 {} did not stop within {} ms: a handler of one of its groups is blocked",
                             thread.getName(),
                             END_MILLIS);
                 }

@@ -9,51 +9,53 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
         description = "One listening port for all groups of this node. See docs/transports/tcp.md.")
 @interface TcpConfiguration {
 
-    @AttributeDefinition(description = "Name by which groups know this transport, the same at every node")
+    @AttributeDefinition(description = "Name by which groups refer to this transport; the same on every node")
     String name() default "tcp";
 
     @AttributeDefinition(description = "Address of this machine to listen on")
     String bind() default "127.0.0.1";
 
-    @AttributeDefinition(description = "Port to listen on; 0 for any free one", min = "0", max = "65535")
+    @AttributeDefinition(description = "Port to listen on; 0 for any free port", min = "0", max = "65535")
     int port() default TcpSettings.DEFAULT_PORT;
 
     @AttributeDefinition(
-            description = "What other nodes dial, host or host:port, if that is not the bound address",
+            description =
+                    "Address that other nodes connect to, as host or host:port, if it differs from the bound address",
             required = false)
     String advertised() default "";
 
     @AttributeDefinition(description = "auto, epoll or nio")
     String io() default "auto";
 
-    @AttributeDefinition(description = "Threads that groups are spread over; 0 for one a core, at most 8")
+    @AttributeDefinition(description = "Number of threads that run the groups; 0 for one per core, up to 8")
     int loops() default 0;
 
-    @AttributeDefinition(description = "The largest frame that a group may ask for, in bytes")
+    @AttributeDefinition(description = "Maximum frame size that a group may request, in bytes")
     int frame_limit_bytes() default 64 << 20;
 
-    @AttributeDefinition(description = "Bytes that may wait on one link before offers answer BUSY")
+    @AttributeDefinition(description = "Bytes that may be queued on one link before sending returns BUSY")
     int queue_limit_bytes() default 8 << 20;
 
     @AttributeDefinition(description = "Bytes that a link reads at once")
     int receive_buffer_bytes() default 256 << 10;
 
-    @AttributeDefinition(description = "Links into one group")
+    @AttributeDefinition(description = "Maximum number of incoming links per group")
     int links_limit() default 1024;
 
-    @AttributeDefinition(description = "Time to shake hands, in milliseconds; 0 for 2000, or 10000 with TLS")
+    @AttributeDefinition(description = "Handshake timeout, in milliseconds; 0 for 2000, or 10000 with TLS")
     int handshake_ms() default 0;
 
-    @AttributeDefinition(description = "How long closing waits for acknowledged good-byes, in milliseconds")
+    @AttributeDefinition(description = "How long closing waits for peers to acknowledge the close, in milliseconds")
     int goodbye_ms() default 500;
 
-    @AttributeDefinition(description = "How often a broken link is dialled, in milliseconds; 0 for what the group asks")
+    @AttributeDefinition(
+            description =
+                    "Interval between attempts to reconnect a broken link, in milliseconds; 0 for the group's setting")
     int probe_ms() default 0;
 
     @AttributeDefinition(
             description =
-                    "Whether a member is suspected as soon as its port refuses connections. Off behind a proxy or a "
-                            + "load balancer")
+                    "Whether a member is suspected as soon as its port refuses connections. Disable this behind a proxy or a load balancer")
     boolean crash_evidence() default true;
 
     @AttributeDefinition(
@@ -61,11 +63,9 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
             required = false)
     String tls_keystore() default "";
 
-    @AttributeDefinition(
-            description = "PKCS #12 file with the certificates that others' have to lead to",
-            required = false)
+    @AttributeDefinition(description = "PKCS #12 file with the trusted CA certificates", required = false)
     String tls_truststore() default "";
 
-    @AttributeDefinition(description = "File with the password of both", required = false)
+    @AttributeDefinition(description = "File with the password of both stores", required = false)
     String tls_password() default "";
 }

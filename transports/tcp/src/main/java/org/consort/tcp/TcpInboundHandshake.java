@@ -72,7 +72,7 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
             return true;
         }
         if (channel.pipeline().get(SslHandler.class) == null) {
-            refuseTlsMismatch("the dialled node speaks TLS only, and the dialling one does not");
+            refuseTlsMismatch("the listening node requires TLS, but the connecting node does not use it");
             return false;
         }
         try {
@@ -80,7 +80,7 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
             return true;
         } catch (LinkAuthenticator.Denied e) {
             denied(String.valueOf(e.getMessage()));
-            String why = "the certificate of the dialling node is not that of '"
+            String why = "the certificate of the connecting node does not belong to '"
                     + request.from().name() + "'";
             refuse(new Rejection(ConnectFailure.DENIED, Optional.empty(), why));
             return false;
@@ -152,7 +152,7 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
             ByteBuf in = (ByteBuf) message;
             try {
                 if (!isDone() && !hasRead && TlsDetector.isTls(in)) {
-                    refuseTlsMismatch("the dialling node speaks TLS, and the dialled one does not");
+                    refuseTlsMismatch("the connecting node uses TLS, but the listening node does not");
                 }
                 while (!isDone() && in.isReadable()) {
                     hasRead = true;

@@ -138,7 +138,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
             goodbyeHeard = true;
             buffer.consume(WireFormat.LENGTH_BYTES);
             owner.goodbye(this);
-            why = "the peer said good-bye";
+            why = "the peer closed the link";
             channel.writeAndFlush(word(WireFormat.GOODBYE_ACK)).addListener(ChannelFutureListener.CLOSE);
         } else if (word == WireFormat.GOODBYE_ACK && leaving) {
             channel.close();

@@ -86,7 +86,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
             buffer.put(frame);
         } catch (OutOfMemoryError e) {
             // A part of the frame may be in the stream already: nothing can follow it.
-            breakUp("no memory for what is to be sent: " + e.getMessage());
+            breakUp("no memory for outgoing data: " + e.getMessage());
             return Offer.UNREACHABLE;
         }
         if (buffer.waiting() >= CUT_BYTES) {
@@ -175,12 +175,12 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
             flush();
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
             if (!told) {
-                owner.broke(this, "the peer said good-bye", true);
+                owner.broke(this, "the peer closed the link", true);
             }
         } else if (word == WireFormat.GOODBYE_ACK && leaving) {
             channel.close();
         } else {
-            breakUp("the peer sent an unknown word " + Integer.toHexString(word));
+            breakUp("the peer sent an unknown control word " + Integer.toHexString(word));
         }
     }
 

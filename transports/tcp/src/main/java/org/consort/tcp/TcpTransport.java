@@ -118,7 +118,7 @@ final class TcpTransport implements Transport {
     public void close() {
         if (loops.onOne()) {
             throw new IllegalStateException(
-                    "a transport waits for its threads when it closes: close it from another one");
+                    "a transport cannot be closed from one of its own threads: close it from another thread");
         }
         if (!channels.close()) {
             return;

@@ -139,14 +139,14 @@ final class Tls {
     void check(Channel channel, MemberId member) throws Denied {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
-            throw new Denied("it has shown no certificate");
+            throw new Denied("it presented no certificate");
         }
         try {
             // The TLS handshake has already checked that the certificate leads to a trusted one.
             Certificate theirs = tls.engine().getSession().getPeerCertificates()[0];
             Certificates.checkName(member.name(), (X509Certificate) theirs);
         } catch (SSLPeerUnverifiedException e) {
-            throw new Denied("it has shown no certificate");
+            throw new Denied("it presented no certificate");
         }
     }
 

@@ -16,25 +16,25 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 record TlsFailure(ConnectFailure refusal, String why) {
 
     static final String REMEDY =
-            "set tls.keystore, tls.truststore and tls.password of the transport at all nodes, or at none";
+            "set tls.keystore, tls.truststore and tls.password of the transport on all nodes, or on none";
 
     static TlsFailure of(Throwable thrown) {
         Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof NotSslRecordException) {
-            return new TlsFailure(ConnectFailure.INCOMPATIBLE, "it speaks no TLS, and this node does: " + REMEDY);
+            return new TlsFailure(ConnectFailure.INCOMPATIBLE, "it does not use TLS, but this node does: " + REMEDY);
         }
         if (!(cause instanceof SSLException)) {
             return new TlsFailure(ConnectFailure.SILENT, NetworkErrors.describe(cause));
         }
         for (Throwable each = cause; each != null; each = each.getCause()) {
             if (each instanceof CertificateException) {
-                return new TlsFailure(ConnectFailure.DENIED, "its certificate is not believed: " + each.getMessage());
+                return new TlsFailure(ConnectFailure.DENIED, "its certificate is not trusted: " + each.getMessage());
             }
         }
         String said = NetworkErrors.describe(cause);
         if (said.contains("Empty client certificate")) {
             return new TlsFailure(
-                    ConnectFailure.DENIED, "it has shown no certificate that leads to one of this node's trust store");
+                    ConnectFailure.DENIED, "it presented no certificate that this node's trust store trusts");
         }
         return new TlsFailure(
                 ConnectFailure.DENIED,

@@ -39,8 +39,8 @@ class TcpSettingsTest {
 
     @Test
     void an_unknown_setting_is_answered_with_the_nearest_known_one() {
-        refused("'prot'; nearest known: 'port'", "prot", "7800");
-        refused("nearest known: 'crash.evidence'", "crash.evidense", "true");
+        refused("'prot'; closest match: 'port'", "prot", "7800");
+        refused("closest match: 'crash.evidence'", "crash.evidense", "true");
     }
 
     @Test
@@ -64,7 +64,7 @@ class TcpSettingsTest {
         assertTrue(read(open).isExposed());
         assertFalse(read(secured).isExposed());
         refused("set all of them", Arrays.copyOf(secured, 8));
-        refused("nearest known: 'tls.keystore'", "tls.keystor", "file");
+        refused("closest match: 'tls.keystore'", "tls.keystor", "file");
     }
 
     @Test

@@ -209,7 +209,7 @@ class TlsAttackTest {
         try (SSLSocket mallory = RawTls.dial(port(victim), authority, "mallory")) {
             mallory.getOutputStream().write(helloFrom(A));
             String heard = new String(mallory.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-            assertTrue(heard.contains("not that of '" + A.name()), heard);
+            assertTrue(heard.contains("does not belong to '" + A.name()), heard);
             assertFalse(heard.contains(B.name()), heard);
         }
         assertEquals(1, Nodes.counter(victim, "handshakes.denied"));

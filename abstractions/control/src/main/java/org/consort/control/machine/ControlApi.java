@@ -50,7 +50,7 @@ final class ControlApi implements Control {
     public Registration register(String type, Handler handler) {
         if (type.startsWith("consort.")) {
             throw new IllegalArgumentException(
-                    "change type '" + type + "': names that begin with 'consort.' are " + "Consort's own");
+                    "change type '" + type + "': names that begin with 'consort.' are reserved");
         }
         Change.of(type, ByteBuffer.allocate(0));
         return registry.register(type, requireNonNull(handler, "handler"));
@@ -73,7 +73,7 @@ final class ControlApi implements Control {
         if (handler.isEmpty()) {
             return rejected(
                     Outcome.Reason.NO_SUCH_TARGET,
-                    "no handler for change type '" + type + "' at this member: register one first");
+                    "no handler for change type '" + type + "' on this member: register one first");
         }
         Optional<ControlStateMachine> at = registry.serving();
         if (at.isEmpty()) {

@@ -190,7 +190,8 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
             counters.refused.increment();
             return Responses.notExecuted(
                     Outcome.Reason.BUSY,
-                    "the group has " + Limits.PENDING + " undecided changes, or too many bytes of them: try later");
+                    "the group has " + Limits.PENDING
+                            + " undecided changes, or they use too many bytes: try again later");
         }
         Receipt receipt = receipt(entry);
         PendingChange change = new PendingChange(
@@ -332,7 +333,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         restored.ifPresent(saved -> {
             pending.values()
                     .forEach(change ->
-                            forget(change, "this member took over the group's state before it saw a decision"));
+                            forget(change, "this member received the group's state before it saw a decision"));
             members = saved.members();
             chain.restore(saved.tip(), saved.links());
             handlerRegistry.adopt(saved.types());

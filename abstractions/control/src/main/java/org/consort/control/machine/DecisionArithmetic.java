@@ -55,7 +55,7 @@ final class DecisionArithmetic {
                 .findFirst();
         List<Result> marked = new ArrayList<>(results);
         marked.replaceAll(r -> r.kind() == Result.Kind.SUCCEEDED && !agreed.equals(Optional.of(r.value()))
-                ? new Result(r.member(), Result.Kind.DIVERGED, r.value(), "result differs from most")
+                ? new Result(r.member(), Result.Kind.DIVERGED, r.value(), "result differs from the majority")
                 : r);
         return marked;
     }

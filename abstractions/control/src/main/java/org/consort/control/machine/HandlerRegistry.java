@@ -75,13 +75,14 @@ final class HandlerRegistry {
     }
 
     static String whyNoRoom(String type) {
-        return "change type '" + type + "': the group already has " + Limits.TYPES
-                + " types, which is the maximum: use fewer types, and tell changes apart by their arguments";
+        return "change type '" + type + "': the group already has the maximum of " + Limits.TYPES
+                + " types: use fewer types, and distinguish changes by their arguments";
     }
 
     static String whyMissed(String type) {
-        return "change type '" + type + "': changes were missed at this member, because no handler was registered when "
-                + "they came; register before joining completes, and restart this node";
+        return "change type '" + type
+                + "': this member missed changes, because no handler was registered when they arrived; register before joining completes,"
+                + " and restart this node";
     }
 
     /** Another state machine serves the handlers from now on. Steps of this one that have not started are discarded. Any thread. */
@@ -124,13 +125,13 @@ final class HandlerRegistry {
         String type = change.proposal().type();
         if (!(slot(type).handler().orElse(null) instanceof ChangeHandler handler)) {
             answer.accept(TargetAnswer.failed(
-                    "no handler for change type '" + type + "' at member " + self.name() + ": register one there"));
+                    "no handler for change type '" + type + "' on member " + self.name() + ": register one there"));
             return;
         }
         int unfinished = registry.executor().unfinished();
         if (unfinished > Limits.STEPS) {
             answer.accept(TargetAnswer.failed("member " + self.name() + " is " + unfinished
-                    + " steps behind: its handlers are too slow, or one never ends"));
+                    + " steps behind: its handlers are too slow, or one never returns"));
             return;
         }
         change.preparer(handler);
@@ -265,7 +266,10 @@ final class HandlerRegistry {
         } catch (Throwable e) {
             // Other members may not have had this error, so this member's state may lack the change.
             counters.handlerFailures.increment();
-            context.eject(self, "an inline handler ended with " + e + ": its bundle or this JVM lacks something");
+            context.eject(
+                    self,
+                    "an inline handler failed with " + e
+                            + ": a class or resource is missing in its bundle or in this JVM");
             return new InlineChangeCodec.Done(false, InlineChangeCodec.text(e.toString()));
         }
     }

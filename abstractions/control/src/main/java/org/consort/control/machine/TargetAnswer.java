@@ -38,7 +38,7 @@ final class TargetAnswer {
     /** Never throws: a malformed answer is a failed result, the same at every member. */
     static Result read(MemberId member, ByteBuffer answer) {
         if (!answer.hasRemaining() || answer.remaining() > Result.VALUE_LIMIT + 1) {
-            return failure(member, "the answer made no sense");
+            return failure(member, "the answer was malformed");
         }
         ByteReader in = ByteReader.of(answer);
         int kind = in.getByte();
@@ -46,7 +46,7 @@ final class TargetAnswer {
         return switch (kind) {
             case RESULT, DIGEST -> new Result(member, Result.Kind.SUCCEEDED, value, "");
             case FAILURE -> failure(member, StandardCharsets.UTF_8.decode(value).toString());
-            default -> failure(member, "the answer made no sense");
+            default -> failure(member, "the answer was malformed");
         };
     }
 

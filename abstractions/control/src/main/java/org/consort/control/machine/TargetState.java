@@ -54,7 +54,7 @@ final class TargetState {
         }
         return lost
                 ? new Result(member, Result.Kind.LOST, Handler.EMPTY, "left the view before it answered")
-                : new Result(member, Result.Kind.NO_ANSWER, Handler.EMPTY, "no answer until the decision");
+                : new Result(member, Result.Kind.NO_ANSWER, Handler.EMPTY, "no answer before the decision");
     }
 
     void write(ByteWriter out) {

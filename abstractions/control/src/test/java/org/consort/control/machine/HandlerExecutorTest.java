@@ -77,6 +77,6 @@ class HandlerExecutorTest {
         assertInstanceOf(factory.type(), factory.create(good, group).api());
         String why = assertThrows(IllegalArgumentException.class, () -> factory.create(bad, group))
                 .toString();
-        assertTrue(why.contains("nearest known: 'history.records'"), why);
+        assertTrue(why.contains("closest match: 'history.records'"), why);
     }
 }

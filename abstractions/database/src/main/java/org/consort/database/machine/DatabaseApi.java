@@ -87,8 +87,8 @@ final class DatabaseApi implements Database {
     @Override
     public CompletableFuture<Long> putIfRevision(String table, Key key, long revision, byte[] value) {
         if (revision < 0) {
-            throw new IllegalArgumentException("revision " + revision
-                    + " of a row: use that of the row that was read, or 0 if the row must not exist");
+            throw new IllegalArgumentException("invalid row revision " + revision
+                    + ": use the revision of the row that was read, or 0 if the row must not exist");
         }
         ByteBuffer entry = RequestCodec.putIf(Names.check("table name", table), checked(key), revision, checked(value));
         return ValueFuture.of(limit.allows(store(), table, key, value.length) ? write(entry) : full());
@@ -158,7 +158,7 @@ final class DatabaseApi implements Database {
     public CompletableFuture<Long> renew(LockHandle grant, Duration lease) {
         if (lease.compareTo(Duration.ofMillis(1)) < 0 || lease.compareTo(LockRequest.MAX_DURATION) > 0) {
             throw new IllegalArgumentException(
-                    "a lease of " + lease + ": use 1 ms to " + LockRequest.MAX_DURATION.toDays() + " days");
+                    "invalid lease " + lease + ": use 1 ms to " + LockRequest.MAX_DURATION.toDays() + " days");
         }
         return ValueFuture.of(write(RequestCodec.renew(grant, lease)));
     }
@@ -210,7 +210,7 @@ final class DatabaseApi implements Database {
     @Override
     public CompletableFuture<Long> compact(long revision) {
         if (revision < 0) {
-            throw new IllegalArgumentException("revision " + revision + ": use 0 at least");
+            throw new IllegalArgumentException("invalid revision " + revision + ": it must not be negative");
         }
         return ValueFuture.of(write(RequestCodec.compact(revision)));
     }
@@ -301,7 +301,7 @@ final class DatabaseApi implements Database {
         if (state.isEmptied()) {
             throw new NotExecutedException(
                     Outcome.Reason.NOT_A_MEMBER,
-                    "this node has released its rows to make room for the group's, and does not have those yet: "
+                    "this node has dropped its own rows and has not received the group's rows yet: "
                             + group.stateDetail());
         }
         return state.store();
@@ -317,22 +317,23 @@ final class DatabaseApi implements Database {
 
     private static Key checked(Key key) {
         if (key.length() == 0) {
-            throw new IllegalArgumentException("an empty key: use one of 1 to " + Key.LIMIT + " bytes");
+            throw new IllegalArgumentException("the key is empty: use 1 to " + Key.LIMIT + " bytes");
         }
         return key;
     }
 
     private static byte[] checked(byte[] value) {
         if (value.length > Transaction.MAX_VALUE_BYTES) {
-            throw new IllegalArgumentException("a value of " + value.length + " bytes: use "
-                    + Transaction.MAX_VALUE_BYTES + " at most, or several rows in one transaction");
+            throw new IllegalArgumentException("a value of " + value.length + " bytes exceeds the limit of "
+                    + Transaction.MAX_VALUE_BYTES + ": split it into several rows and write them in one transaction");
         }
         return value;
     }
 
     private static long checkedQuota(long bytes) {
         if (bytes < 1 || bytes > TableInfo.MAX_QUOTA_BYTES) {
-            throw new IllegalArgumentException("a quota of " + bytes + " bytes: use 1 to " + TableInfo.MAX_QUOTA_BYTES);
+            throw new IllegalArgumentException(
+                    "invalid quota of " + bytes + " bytes: use 1 to " + TableInfo.MAX_QUOTA_BYTES);
         }
         return bytes;
     }

@@ -153,7 +153,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         in.atEnd();
         String text = StandardCharsets.US_ASCII.decode(name.duplicate()).toString();
         if (!Names.isName(text)) {
-            throw new MalformedException("invalid name of a table");
+            throw new MalformedException("invalid table name");
         }
         TableDirectory directory = state.store().directory();
         if (directory.lookUp(name) != null) {
@@ -161,8 +161,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         }
         if (directory.tables().size() >= Limits.TABLES) {
             throw new DeclinedException(
-                    DatabaseError.LIMIT,
-                    "there are " + Limits.TABLES + " tables, no more are possible: drop one first");
+                    DatabaseError.LIMIT, "the limit of " + Limits.TABLES + " tables is reached: drop one first");
         }
         state.store().create(new Table(text, entry.index(), quota));
         return NOTHING;
@@ -182,7 +181,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         if (!table.scopes.isEmpty()) {
             throw new DeclinedException(
                     DatabaseError.LOCKED,
-                    "table '" + table.name + "' has locks that are held or waited for: release them first");
+                    "table '" + table.name + "' has locks that are held or requested: release them first");
         }
         // What is left are transactions that wait for their turn.
         List<LockHold> turns = state.locks().all().stream()
@@ -299,7 +298,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             tell(hold, new Outcome.Done<>(at, new LockHandle(hold.lock(), at)));
         }
         for (LockHold hold : passed.victims()) {
-            tell(hold, new Outcome.Rejected<>(DatabaseError.DEADLOCK, hold + " and others would wait for each other"));
+            tell(hold, new Outcome.Rejected<>(DatabaseError.DEADLOCK, hold + " would deadlock with other locks"));
         }
         arm();
     }
@@ -360,7 +359,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             tell(
                     hold,
                     new Outcome.Unknown<>("this incarnation of the member ended while " + hold
-                            + " waited; a later one does not hold it"));
+                            + " was waiting; a later incarnation does not hold the lock"));
         }
     }
 

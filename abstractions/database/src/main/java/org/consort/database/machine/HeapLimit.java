@@ -29,8 +29,8 @@ record HeapLimit(long bytes) {
     }
 
     String refusal(RowStore store) {
-        return "the rows of all tables take " + (store.heapBytes() >> 20)
-                + " MiB of memory, and 'database.limit.bytes' of this node allows " + (bytes >> 20)
+        return "the rows of all tables use " + (store.heapBytes() >> 20)
+                + " MiB of memory, and 'database.limit.bytes' on this node allows " + (bytes >> 20)
                 + " MiB: delete rows, or give all members more memory";
     }
 

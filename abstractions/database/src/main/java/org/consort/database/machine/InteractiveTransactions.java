@@ -54,7 +54,7 @@ final class InteractiveTransactions {
     }
 
     private static <T> Outcome<T> cancelled() {
-        return new Outcome.Rejected<>(DatabaseError.BODY_FAILED, "the caller no longer waits for the transaction");
+        return new Outcome.Rejected<>(DatabaseError.BODY_FAILED, "the caller is no longer waiting for the transaction");
     }
 
     /** Requests a lock, and withdraws the request if the transaction ends before it is granted. */

@@ -67,9 +67,8 @@ final class LockTable {
                 || !hold.member().equals(by)) {
             throw new DeclinedException(
                     DatabaseError.STALE_TOKEN,
-                    "lock " + grant.lock() + " with token " + grant.token() + " is not held by " + by
-                            + " any more: it was released, its lease expired, or its member rejoined; "
-                            + "request it again");
+                    "lock " + grant.lock() + " with token " + grant.token() + " is no longer held by " + by
+                            + ": it was released, its lease expired, or its member rejoined; request it again");
         }
         return hold;
     }
@@ -84,7 +83,8 @@ final class LockTable {
         if (holds.size() >= Limits.LOCKS || scopes + hold.scopes().size() > Limits.SCOPES) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
-                    "the group has " + holds.size() + " locks that are held or waited for: try later, or lock ranges");
+                    "the group already has " + holds.size()
+                            + " held or requested locks: try again later, or lock ranges");
         }
         boolean isBlocked = isBlocked(hold);
         if (isBlocked && !waits) {
@@ -93,8 +93,8 @@ final class LockTable {
         if (isBlocked && closesCycle(hold)) {
             throw new DeclinedException(
                     DatabaseError.DEADLOCK,
-                    "it would wait for " + blockers(hold, TOLD)
-                            + ", and they for the locks that its owner holds: release those, and start again");
+                    "deadlock: it would wait for " + blockers(hold, TOLD)
+                            + ", which in turn wait for locks that its owner holds: release those, and try again");
         }
         admit(hold);
         if (!isBlocked) {
@@ -274,7 +274,7 @@ final class LockTable {
                     && table.scopes.anyOver(key, scope -> scope.hold().isHeld())) {
                 throw new DeclinedException(
                         DatabaseError.LOCKED,
-                        "the row is locked in table '" + table.name + "': lock it, and write under that");
+                        "the row is locked in table '" + table.name + "': acquire the lock, and write under it");
             }
         } else {
             long owner = by.get().owner();

@@ -63,7 +63,7 @@ final class SnapshotReads {
      */
     static void checkLimit(int limit) {
         if (limit < 1) {
-            throw new IllegalArgumentException("a scan for " + limit + " rows: ask for 1 at least");
+            throw new IllegalArgumentException("invalid scan limit " + limit + ": use at least 1");
         }
     }
 
@@ -87,14 +87,14 @@ final class SnapshotReads {
         if (revision > store.revision()) {
             throw new NotExecutedException(
                     Outcome.Reason.BUSY,
-                    "revision " + revision + " is not here yet, this member is at " + store.revision()
+                    "revision " + revision + " has not arrived yet; this member is at revision " + store.revision()
                             + ": wait for it with linearizableSnapshot()");
         }
         WriteHistory.Pin pin = store.history().pin(revision);
         if (pin == null) {
             throw new RejectedException(
                     DatabaseError.COMPACTED,
-                    "revision " + revision + " is not kept any more, the oldest is "
+                    "revision " + revision + " is no longer kept; the oldest revision is "
                             + store.history().floor());
         }
         return new Pinned(store, pin);
@@ -150,7 +150,7 @@ final class SnapshotReads {
 
         private Table table(String name) {
             if (closed.get()) {
-                throw new IllegalStateException("the reading of revision " + revision() + " is closed");
+                throw new IllegalStateException("the snapshot of revision " + revision() + " is closed");
             }
             @Nullable Table table = store.directory().get(name);
             if (table == null || table.created > revision()) {

@@ -44,7 +44,7 @@ final class StateReader {
         ByteReader head = in.getSection(SnapshotFormat.ANY_LENGTH);
         revision = natural(head);
         floor = natural(head);
-        in.check(floor <= revision, "its floor lies above its revision");
+        in.check(floor <= revision, "its oldest revision is greater than its current revision");
         RowStore store = new RowStore(revision, floor, natural(head));
         long epoch = natural(head);
         for (int left = head.getInt(0, Limits.TABLES); left > 0; left--) {
@@ -77,7 +77,7 @@ final class StateReader {
                         && store.directory().get(name) == null,
                 "an invalid table");
         Table table = new Table(name, created, quota);
-        in.check(tables.put(created, table) == null, "two tables of one revision");
+        in.check(tables.put(created, table) == null, "two tables with the same revision");
         store.directory().add(table);
     }
 
@@ -159,7 +159,7 @@ final class StateReader {
         int length = fields.getInt();
         in.check(at >= 0 && at <= bound, "versions out of order");
         in.check(kind >= RowVersion.PUT && kind <= RowVersion.EXPIRED, "a version of unknown kind");
-        in.check(length >= 0 && length <= (kind == RowVersion.PUT ? Limits.VALUE_BYTES : 0), "a value too large");
+        in.check(length >= 0 && length <= (kind == RowVersion.PUT ? Limits.VALUE_BYTES : 0), "a value is too large");
         in.check(kind == RowVersion.PUT || expires == 0, "a deleted row that expires");
         byte[] value = in.getRaw(length);
         taken += length;

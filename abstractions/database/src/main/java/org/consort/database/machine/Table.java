@@ -79,7 +79,7 @@ final class Table {
         if (more > 0 && bytes + more > quota) {
             throw new DeclinedException(
                     DatabaseError.QUOTA,
-                    "table '" + name + "' has " + bytes + " of " + quota + " bytes, and " + more
+                    "table '" + name + "' uses " + bytes + " of " + quota + " bytes, so " + more
                             + " more do not fit: delete rows, or raise its quota");
         }
     }

@@ -74,7 +74,7 @@ final class TableDirectory {
         return new DeclinedException(
                 DatabaseError.NO_SUCH_TABLE,
                 "there is no table '" + name + "': "
-                        + (likest.isEmpty() ? "create it first" : "nearest known: '" + likest + "'"));
+                        + (likest.isEmpty() ? "create it first" : "closest match: '" + likest + "'"));
     }
 
     void add(Table table) {

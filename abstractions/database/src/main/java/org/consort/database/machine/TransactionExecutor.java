@@ -103,7 +103,7 @@ final class TransactionExecutor {
 
     private void ifValue(Table table, byte[] key, byte[] value) {
         if (!Arrays.equals(valueOf(new RowKey(table, key)), value)) {
-            throw conflict(table, key, "it has another value, or does not exist");
+            throw conflict(table, key, "it has a different value, or does not exist");
         }
     }
 
@@ -114,8 +114,8 @@ final class TransactionExecutor {
         if (since < store.history().floor()) {
             throw new DeclinedException(
                     DatabaseError.CONFLICT,
-                    "what was written after revision " + since
-                            + " is no longer in the history: read again, and commit sooner");
+                    "the writes after revision " + since
+                            + " are no longer in the history: read again, and commit sooner");
         }
         RowVersion commit = store.history().after(since);
         while (commit != null) {
@@ -150,7 +150,7 @@ final class TransactionExecutor {
                     throw new DeclinedException(
                             DatabaseError.LIMIT,
                             "the range has more than " + Transaction.MAX_RANGE_ROWS
-                                    + " rows: delete them part by part");
+                                    + " rows: delete them in smaller ranges");
                 }
             }
         }
@@ -166,7 +166,8 @@ final class TransactionExecutor {
     private void add(RowKey rowKey, long delta, long least) {
         byte[] before = valueOf(rowKey);
         if (before != null && before.length != Long.BYTES) {
-            throw conflict(rowKey.table(), rowKey.key(), "it has " + before.length + " bytes: no number");
+            throw conflict(
+                    rowKey.table(), rowKey.key(), "its value has " + before.length + " bytes, so it is not a number");
         }
         long number = before == null ? 0 : ByteBuffer.wrap(before).getLong();
         long sum = number + delta;
@@ -174,7 +175,7 @@ final class TransactionExecutor {
             throw conflict(
                     rowKey.table(),
                     rowKey.key(),
-                    number + " and " + delta + " would be less than " + least + ", or more than a number holds");
+                    number + " plus " + delta + " would be less than " + least + ", or would overflow");
         }
         locks.checkWrite(rowKey.table(), rowKey.key(), lock);
         stage(rowKey, ByteBuffer.allocate(Long.BYTES).putLong(0, sum).array(), expiresOf(rowKey));
@@ -187,7 +188,7 @@ final class TransactionExecutor {
         if (foundBytes > Transaction.MAX_BYTES) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
-                    "it reads more than " + Transaction.MAX_BYTES + " bytes: read the rest by itself");
+                    "it reads more than " + Transaction.MAX_BYTES + " bytes: read the rest separately");
         }
         found.add(new Found(rowKey.key(), revisionOf(rowKey), value));
     }
@@ -231,7 +232,7 @@ final class TransactionExecutor {
 
     private static void checkTurn(RowKey rowKey) {
         if (rowKey.table().turns.anyOver(rowKey.key(), scope -> scope.hold().isHeld() && !isWholeTable(scope))) {
-            throw conflict(rowKey.table(), rowKey.key(), "it is the turn of another transaction");
+            throw conflict(rowKey.table(), rowKey.key(), "another transaction has priority");
         }
     }
 

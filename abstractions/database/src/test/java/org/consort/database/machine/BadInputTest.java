@@ -59,7 +59,7 @@ class BadInputTest {
         says("or 0", () -> Outcome.of(database.putIfRevision("seats", KEY, -1, new byte[1])));
         says("or 0", () -> Transaction.builder().ifRevision("seats", KEY, -1));
         says("or 0", () -> Transaction.builder().ifUnchanged("seats", KeyRange.all(), -1));
-        says("the first is 1", () -> Watch.from(0, "seats", KeyRange.all()));
+        says("revisions start at 1", () -> Watch.from(0, "seats", KeyRange.all()));
     }
 
     @Test
@@ -91,7 +91,7 @@ class BadInputTest {
             session.put("seats", Key.of("l"), new byte[Transaction.MAX_VALUE_BYTES + 1]);
             return 0;
         })));
-        assertTrue(reply.toString().contains("use 1048576 at most"), reply.toString());
+        assertTrue(reply.toString().contains("exceeds the limit of 1048576"), reply.toString());
         assertEquals(0, database.tables().get("seats").rows());
     }
 

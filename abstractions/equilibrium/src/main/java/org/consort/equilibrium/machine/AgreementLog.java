@@ -58,7 +58,7 @@ final class AgreementLog {
             throw new DeclinedException(
                     AgreementError.KIND_MISMATCH,
                     "agreement '" + name + "' is of kind " + kind + ", not " + expected
-                            + ": use that, or another name");
+                            + ": use that kind, or another name");
         }
     }
 
@@ -141,7 +141,7 @@ final class AgreementLog {
         return new DeclinedException(
                 AgreementError.NOT_SETTLED,
                 "'" + name + "' is not settled: " + agreeing() + " of " + view.size()
-                        + " members have reported the same value; freeze it after a listener was notified that it is settled");
+                        + " members have reported the same value; freeze it after a listener reports that it is settled");
     }
 
     private long agreeing() {

@@ -106,7 +106,7 @@ final class EquilibriumApi implements Equilibrium {
         map.forEach((key, number) -> {
             if (!(key instanceof String text) || !(number instanceof Long given)) {
                 throw new IllegalArgumentException("proposed " + key + "=" + number + " for '" + name
-                        + "': each entry has to be a String with a Long");
+                        + "': each entry must map a String to a Long");
             }
             copy.put(text, given);
         });
@@ -133,8 +133,8 @@ final class EquilibriumApi implements Equilibrium {
     public <T> Registration onSettled(String name, AgreementKind<T> kind, double epsilon, SettledListener<T> listener) {
         requireNonNull(listener, "listener");
         if (!(epsilon >= kind.epsilon())) {
-            throw new IllegalArgumentException("an ε of " + epsilon + " for '" + name + "', whose members stop at "
-                    + kind.epsilon() + ": use that, or more");
+            throw new IllegalArgumentException("ε " + epsilon + " is too small for '" + name
+                    + "', whose members stop at " + kind.epsilon() + ": use at least that value");
         }
         SettledSubscription subscription = new SettledSubscription(
                 Names.check("name", name), check(kind), epsilon, (SettledListener<Object>) listener);

@@ -104,7 +104,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         if (state.all().size() >= Limits.AGREEMENTS) {
             throw new DeclinedException(
                     AgreementError.LIMIT,
-                    "there are " + Limits.AGREEMENTS + " agreements, no more are possible: drop one first");
+                    "the limit of " + Limits.AGREEMENTS + " agreements is reached: drop one first");
         }
         AgreementState agreement = agreementState(new AgreementLog(entry.index(), name, kind));
         state.add(agreement);

@@ -45,7 +45,7 @@ final class LatticeElement extends HeldValue {
         boolean isText = StandardCharsets.UTF_8.newEncoder().canEncode(name);
         if (name.isEmpty() || name.length() > Limits.MARK_CHARACTERS || !isText) {
             throw new IllegalArgumentException(
-                    "a proposed name '" + name + "': use 1 to " + Limits.MARK_CHARACTERS + " characters");
+                    "invalid proposed name '" + name + "': use 1 to " + Limits.MARK_CHARACTERS + " characters");
         }
     }
 

@@ -144,8 +144,9 @@ final class LatticeExchange implements GossipExchange {
         if (size > MaxMap.MAX_VALUE_BYTES) {
             throw new DeclinedException(
                     AgreementError.TOO_LARGE,
-                    "with this, the value would have " + size + " bytes; the limit is " + MaxMap.MAX_VALUE_BYTES
-                            + ": open another agreement, with what still counts");
+                    "this proposal would increase the value to " + size + " bytes; the limit is "
+                            + MaxMap.MAX_VALUE_BYTES
+                            + ": open a new agreement with only the entries that you still need");
         }
     }
 

@@ -43,7 +43,7 @@ final class LocalRegistry extends ModelRegistry<EquilibriumStateMachine, Equilib
     Registration add(String name, MoveFunction function) {
         if (moveFunctions.putIfAbsent(name, function) != null) {
             throw new IllegalArgumentException(
-                    "there is a move function '" + name + "' already: close its registration first");
+                    "move function '" + name + "' is already registered: close its registration first");
         }
         return () -> moveFunctions.remove(name, function);
     }

@@ -67,7 +67,7 @@ final class MovementRule {
         Optional<MoveFunction> moves = moveFunction.get();
         if (moves.isEmpty()) {
             trouble = "move function '" + ((CustomKind) kind).function()
-                    + "' is not registered at this node, which only follows the others: register it here too";
+                    + "' is not registered on this node, so the node only follows the others: register it here too";
             return own.holdNothing();
         }
         if (held.length == 0) {
@@ -115,7 +115,7 @@ final class MovementRule {
             throw new DeclinedException(
                     AgreementError.NO_SUCH_FUNCTION,
                     "move function '" + ((CustomKind) kind).function()
-                            + "' is not registered at this node: register it first");
+                            + "' is not registered on this node: register it first");
         }
     }
 }

@@ -62,7 +62,7 @@ final class Barriers {
         if (barrier != null && barrier.parties != parties) {
             throw new DeclinedException(
                     MemoryError.PARTIES_MISMATCH,
-                    "at barrier '" + name + "' " + barrier.arrivals.size() + " wait for " + barrier.parties
+                    "barrier '" + name + "' has " + barrier.arrivals.size() + " arrivals that expect " + barrier.parties
                             + " parties, not " + parties);
         }
         int before = barrier == null ? 0 : barrier.arrivals.size();
@@ -72,7 +72,8 @@ final class Barriers {
         if (waiting >= Limits.ARRIVALS) {
             throw new DeclinedException(
                     MemoryError.LIMIT,
-                    Limits.ARRIVALS + " wait at barriers already: no more are possible before some pass");
+                    Limits.ARRIVALS
+                            + " parties are already waiting at barriers, which is the limit: try again when some have passed");
         }
         admit(name, parties).arrivals.add(arrival);
         waiting++;

@@ -122,8 +122,8 @@ final class FrozenChunks {
 
     private void check() throws IOException {
         if (givenUp) {
-            throw new IOException("the regions change faster than snapshots of them can be written, and take "
-                    + (room.limitBytes() >> 20) + " MiB with them: give this JVM more memory, or write less");
+            throw new IOException("the regions change faster than their snapshots can be written, and use "
+                    + (room.limitBytes() >> 20) + " MiB together with them: give this JVM more memory, or write less");
         }
     }
 

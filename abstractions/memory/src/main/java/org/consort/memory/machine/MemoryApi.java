@@ -49,7 +49,7 @@ final class MemoryApi implements Memory, MemoryBackend {
     public CompletableFuture<Long> create(String region, long sizeBytes) {
         if (sizeBytes < 1 || sizeBytes > RegionInfo.MAX_SIZE_BYTES) {
             throw new IllegalArgumentException(
-                    "a region of " + sizeBytes + " bytes: use 1 to " + RegionInfo.MAX_SIZE_BYTES);
+                    "invalid region size of " + sizeBytes + " bytes: use 1 to " + RegionInfo.MAX_SIZE_BYTES);
         }
         return ValueFuture.of(
                 submit(RequestCodec.create(Names.check("name", region), sizeBytes, limitBytes), ResponseCodec::number));
@@ -77,7 +77,7 @@ final class MemoryApi implements Memory, MemoryBackend {
         Names.check("name", name);
         if (parties < 1 || parties > BarrierResult.MAX_PARTIES) {
             throw new IllegalArgumentException(
-                    "a barrier of " + parties + " parties: use 1 to " + BarrierResult.MAX_PARTIES);
+                    "invalid number of barrier parties, " + parties + ": use 1 to " + BarrierResult.MAX_PARTIES);
         }
         Optional<MemoryStateMachine> at = registry.serving();
         if (at.isEmpty()) {
@@ -165,7 +165,7 @@ final class MemoryApi implements Memory, MemoryBackend {
         if (gone && state == state() && state.regions().get(region) == found) {
             throw new NotExecutedException(
                     Outcome.Reason.NOT_A_MEMBER,
-                    "this node has released its regions to make room for the group's, and does not have those yet: "
+                    "this node has dropped its own regions and has not received the group's regions yet: "
                             + group.stateDetail());
         }
         return gone ? regionView(region) : Optional.ofNullable(found);

@@ -114,13 +114,12 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         if (regions.sizeBytes() > limit - size) {
             throw new DeclinedException(
                     MemoryError.QUOTA,
-                    "region '" + name + "' of " + size + " bytes: all regions together have " + regions.sizeBytes()
-                            + " already, and the setting memory.limit.bytes allows " + limit);
+                    "cannot create region '" + name + "' of " + size + " bytes: the existing regions use "
+                            + regions.sizeBytes() + " bytes, and the setting memory.limit.bytes allows " + limit);
         }
         if (regions.all().size() >= Limits.REGIONS) {
             throw new DeclinedException(
-                    MemoryError.LIMIT,
-                    "there are " + Limits.REGIONS + " regions, no more are possible: drop one first");
+                    MemoryError.LIMIT, "the limit of " + Limits.REGIONS + " regions is reached: drop one first");
         }
         regions.add(new RegionBytes(name, entry.index(), size));
         return Responses.number(entry.index());
@@ -244,8 +243,9 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
             barrier.arrivals()
                     .forEach(arrival -> tell(
                             arrival,
-                            new Outcome.Unknown<>("this incarnation of the member ended while it waited at barrier '"
-                                    + barrier.name() + "'; a later one does not wait there")));
+                            new Outcome.Unknown<>(
+                                    "this incarnation of the member ended while it was waiting at barrier '"
+                                            + barrier.name() + "'; a later incarnation is not waiting there")));
         }
     }
 

@@ -80,7 +80,7 @@ final class Regions {
             throw new DeclinedException(
                     MemoryError.NO_SUCH_REGION,
                     "there is no region '" + name + "': "
-                            + (likest.isEmpty() ? "create it first" : "nearest known: '" + likest + "'"));
+                            + (likest.isEmpty() ? "create it first" : "closest match: '" + likest + "'"));
         }
         return found;
     }

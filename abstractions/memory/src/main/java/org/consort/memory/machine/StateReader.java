@@ -71,7 +71,7 @@ final class StateReader {
             int parties = head.getInt(0, BarrierResult.MAX_PARTIES);
             readArrivals(head, state, name, parties);
         }
-        in.check(state.barriers().waiting() <= Limits.ARRIVALS, "too many parties wait");
+        in.check(state.barriers().waiting() <= Limits.ARRIVALS, "too many waiting parties");
     }
 
     private void readArrivals(ByteReader head, MemoryState state, String name, int parties) {

@@ -33,7 +33,7 @@ final class Watchers {
         Watcher watcher = new Watcher(watch, listener, registry);
         if (all.putIfAbsent(watch, watcher) != null) {
             throw new IllegalStateException(
-                    "this watch already has a listener, and reports each event once: create another");
+                    "this watch already has a listener, and reports each event only once: create another watch");
         }
         // The position comes last: entries that are applied in between are reported, and earlier ones are skipped.
         Registration indexed =

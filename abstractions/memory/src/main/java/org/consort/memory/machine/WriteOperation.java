@@ -72,7 +72,8 @@ final class WriteOperation {
         if (offset % number.width() != 0) {
             throw new DeclinedException(
                     MemoryError.MISALIGNED,
-                    "an atomic operation on a " + number + " at " + offset + ": use a multiple of " + number.width());
+                    "an atomic operation on a " + number + " at offset " + offset
+                            + " is not aligned: use a multiple of " + number.width());
         }
         try {
             atomic = new AtomicOperation(KINDS[kind - 1], region.id(), offset, number, expected, operand);
@@ -87,7 +88,7 @@ final class WriteOperation {
         if (offset < 0 || offset > region.sizeBytes() - length) {
             throw new DeclinedException(
                     MemoryError.OUT_OF_RANGE,
-                    length + " bytes at " + offset + " of region '" + region.name() + "', which has "
+                    length + " bytes at offset " + offset + " are outside region '" + region.name() + "', which has "
                             + region.sizeBytes() + " bytes");
         }
     }

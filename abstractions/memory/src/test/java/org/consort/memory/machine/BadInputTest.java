@@ -32,14 +32,14 @@ class BadInputTest {
     void a_length_that_is_none_is_said_at_once() {
         says("read 0 to 65536", () -> Outcome.of(region.getVolatile(0, -1)));
         says("read 0 to 65536", () -> Outcome.of(region.getAcquire(0, Region.MAX_READ_BYTES + 1)));
-        says("1 byte at least", () -> RegionWatch.of("r", 0, 0));
+        says("a length of at least 1", () -> RegionWatch.of("r", 0, 0));
     }
 
     @Test
     void a_bound_of_staleness_that_is_none_is_said_however_it_is_made() {
         says("use 0 to", () -> new StalenessBound.Age(Duration.ofSeconds(Long.MAX_VALUE)));
         says("use 0 to", () -> StalenessBound.within(Duration.ofMillis(-1)));
-        says("use 0 at least", () -> new StalenessBound.Behind(-1));
+        says("use 0 or more", () -> new StalenessBound.Behind(-1));
     }
 
     @Test

@@ -46,7 +46,7 @@ final class Shapes {
         }
         throw unfit(
                 type,
-                "use primitives, String, byte[], enums, records, Optional, List, Set, Map with their types, arrays of these, or java.time");
+                "use primitives, String, byte[], enums, records, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
     }
 
     private static Shape ofGeneric(ParameterizedType type) {
@@ -63,7 +63,7 @@ final class Shapes {
         } else if (raw == Map.class) {
             return ContainerShapes.map(of(arguments[0]), of(arguments[1]));
         }
-        throw unfit(type, "of the generic types, use Optional, List, Set, Map and records");
+        throw unfit(type, "the supported generic types are Optional, List, Set, Map and records");
     }
 
     static IllegalArgumentException unfit(Type type, String instead) {

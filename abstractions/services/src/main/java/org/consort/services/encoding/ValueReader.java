@@ -14,7 +14,7 @@ final class ValueReader {
 
     void enter() {
         if (++depth > ValueWriter.DEPTH) {
-            throw new IllegalArgumentException("a value is more than " + ValueWriter.DEPTH + " deep");
+            throw new IllegalArgumentException("a value is more than " + ValueWriter.DEPTH + " levels deep");
         }
     }
 

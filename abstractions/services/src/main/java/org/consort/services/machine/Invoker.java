@@ -119,7 +119,7 @@ final class Invoker {
             return ResultCodec.thrown(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
             return ResultCodec.thrown(new TimeoutException("the future that " + method.signature()
-                    + " has returned is not complete after " + LONGEST_MINUTES + " minutes"));
+                    + " returned did not complete within " + LONGEST_MINUTES + " minutes"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ResultCodec.thrown(e);

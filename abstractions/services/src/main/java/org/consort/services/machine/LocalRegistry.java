@@ -78,8 +78,8 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     /** See {@link org.consort.service.Services#register}. */
     Registration register(ServiceSpec<?> spec) {
         if (algorithm(spec.algorithm()).isEmpty()) {
-            throw new IllegalArgumentException("service '" + spec.name() + "': no data replication algorithm '"
-                    + spec.algorithm() + "' is installed at this node; there are " + algorithms());
+            throw new IllegalArgumentException("service '" + spec.name() + "': the replication algorithm '"
+                    + spec.algorithm() + "' is not installed on this node; installed algorithms: " + algorithms());
         }
         ValueEncoding encoding = spec.encoding().orElse(plain);
         new ServiceInterface(spec.type()).check(encoding);
@@ -87,7 +87,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         RegisteredObject present = registered.merge(spec.name(), object, (old, next) -> old);
         if (present != object && !present.replace(object)) {
             throw new IllegalStateException(
-                    "service '" + spec.name() + "' has an object at this node; close its registration first");
+                    "service '" + spec.name() + "' already has an object on this node; close its registration first");
         }
         spec.encoding().ifPresent(own -> encodings.put(own.name(), own));
         tell(spec.name());
@@ -166,6 +166,6 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         return registered(name)
                 .map(object -> toldOf(object.live(), group))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IllegalArgumentException(
-                        "no object of service '" + name + "' is registered at this node")));
+                        "no object of service '" + name + "' is registered on this node")));
     }
 }

@@ -98,8 +98,8 @@ final class ReplicatedService implements ReplicationContext {
         if (!encoding.equals(descriptor.encoding())) {
             return Optional.of(new EntryCodec.Refusal(
                     Outcome.Reason.REFUSED,
-                    "service '" + descriptor.name() + "' is encoded by '" + descriptor.encoding() + "', the call by '"
-                            + encoding + "'"));
+                    "service '" + descriptor.name() + "' uses the encoding '" + descriptor.encoding()
+                            + "', but the call uses '" + encoding + "'"));
         } else if (told.isEmpty()) {
             return Optional.of(new EntryCodec.Refusal(
                     Outcome.Reason.NO_SUCH_TARGET,

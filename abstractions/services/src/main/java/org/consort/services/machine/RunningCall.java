@@ -59,6 +59,6 @@ final class RunningCall {
                 ? ""
                 : "the call of " + method.signature() + " (" + String.join(" -> ", chain) + ") has been running for "
                         + seconds.get()
-                        + " s, and later calls wait: check whether it waits for a call of its own service";
+                        + " s, and later calls are waiting: check whether it waits for a call to its own service";
     }
 }

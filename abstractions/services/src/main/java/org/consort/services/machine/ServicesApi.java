@@ -115,7 +115,7 @@ final class ServicesApi implements Services, ServiceInvoker {
     private static String checkName(String name) {
         if (!Names.isName(name)) {
             throw new IllegalArgumentException(
-                    "'" + name + "' is no name of a service: use 1 to 64 characters of [A-Za-z0-9._-]");
+                    "'" + name + "' is not a valid service name: use 1 to 64 characters of [A-Za-z0-9._-]");
         }
         return name;
     }
@@ -185,8 +185,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         } else if (encoding.isEmpty()) {
             return failed(
                     Outcome.Reason.REFUSED,
-                    "how service '" + invocation.service()
-                            + "' is encoded isn't known at this node: install its encoding");
+                    "the encoding of service '" + invocation.service() + "' is not known on this node: install it");
         }
         byte[] request;
         try {
@@ -221,8 +220,8 @@ final class ServicesApi implements Services, ServiceInvoker {
                 Outcome.Reason.REFUSED,
                 "service '" + service + "' is called by one of its own methods (" + String.join(" -> ", chain) + " -> "
                         + service
-                        + "). It executes one call after the other, so that would never end: call the object's method"
-                        + " directly, or pass what the other service needs as an argument");
+                        + "). It executes calls one at a time, so this would deadlock: call the object's method directly,"
+                        + " or pass what the other service needs as an argument");
     }
 
     private CompletableFuture<ByteBuffer> failed(Outcome.Reason reason, String detail) {

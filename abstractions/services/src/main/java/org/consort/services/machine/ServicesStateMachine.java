@@ -168,7 +168,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             if (!users.isEmpty()) {
                 return Responses.notExecuted(
                         Outcome.Reason.REFUSED,
-                        "service '" + name + "' has objects at " + users + ": close their registrations first");
+                        "service '" + name + "' has objects on " + users + ": close their registrations first");
             }
             service.state().drop();
             services.remove(name);
@@ -214,7 +214,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                     caller,
                     new NotExecutedException(
                             Outcome.Reason.BUSY,
-                            "too many calls wait until service '" + caller.service() + "' is ready; try again later"));
+                            "too many calls are waiting for service '" + caller.service()
+                                    + "' to become ready; try again later"));
         }
     }
 
@@ -264,8 +265,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             } else if (services.size() >= Limits.SERVICES) {
                 return Responses.notExecuted(
                         Outcome.Reason.REFUSED,
-                        "the group has " + Limits.SERVICES
-                                + " services, which is the maximum: use another group for more");
+                        "the group already has the maximum of " + Limits.SERVICES
+                                + " services: use another group for more");
             }
         }
         if (registry.algorithm(request.descriptor().algorithm()).isEmpty()) {
@@ -282,7 +283,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     private String lacks(ServiceDescriptor descriptor) {
         return "service '" + descriptor.name() + "' is replicated by '" + descriptor.algorithm()
-                + "', which isn't installed at this node: install it; there are " + registry.algorithms();
+                + "', which isn't installed on this node: install it; installed algorithms: " + registry.algorithms();
     }
 
     /** The algorithm of this name, which must be installed. */
@@ -394,7 +395,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     private void unsaid(Unsaid one, Outcome.NotExecuted<?> why) {
         if (why.reason() == Outcome.Reason.TOO_LARGE) {
-            one.service().unsaid("its change of the state is too large for the group: " + why.detail());
+            one.service().unsaid("its state change is too large for the group: " + why.detail());
         } else {
             unsaid.add(one);
             if (unsaid.size() == 1) {

@@ -93,7 +93,7 @@ record ExportedService(
             throw wrong(
                     object,
                     NAME + " is missing, and '" + name
-                            + "' can't be the name: set it to 1 to 64 characters of [A-Za-z0-9._-]");
+                            + "' is not a valid name: set it to 1 to 64 characters of [A-Za-z0-9._-]");
         }
         return name;
     }

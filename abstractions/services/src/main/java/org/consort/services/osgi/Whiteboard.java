@@ -69,7 +69,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
         groups.put(group, services);
         imports.put(group, new ImportedServices(bundles, group, services));
         IllegalArgumentException wrong = new IllegalArgumentException(
-                "some services are not replicated in group " + group + "; the suppressed exceptions say why");
+                "some services are not replicated in group " + group + "; see the suppressed exceptions");
         exports.forEach((reference, exported) -> {
             try {
                 replicate(new ExportedObject(reference, group), exported);

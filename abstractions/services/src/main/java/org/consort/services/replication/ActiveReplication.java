@@ -51,7 +51,7 @@ final class ActiveReplication implements Replication {
         long waiting = marks.calls() - reports.released().calls();
         long bytes = marks.bytes() - reports.released().bytes() + call.request().remaining();
         if (waiting >= WINDOW_CALLS || waiting > 0 && bytes > WINDOW_BYTES || awaited.size() >= 2 * WINDOW_CALLS) {
-            context.refuse(waiting + " calls wait to be executed: the objects are slower than the callers");
+            context.refuse(waiting + " calls are waiting to be executed: the objects are slower than the callers");
             return;
         }
         marks.count(call);
@@ -167,7 +167,7 @@ final class ActiveReplication implements Replication {
     @Override
     public void changed(List<MemberId> now, List<MemberId> present, long index) {
         if (replicas.contains(context.self()) && !now.contains(context.self())) {
-            context.lostAll("this member's object no longer serves; other members may have executed the call");
+            context.lostAll("this member's object has stopped serving; other members may have executed the call");
             digest = Digest.PARTIAL;
         }
         boolean spoke = isSpeaker();

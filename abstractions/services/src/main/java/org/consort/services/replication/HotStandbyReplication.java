@@ -44,7 +44,7 @@ final class HotStandbyReplication implements Replication {
     public void ordered(ServiceCall call) {
         int bytes = call.request().remaining();
         if (open.size() >= OPEN_CALLS || openBytes + bytes > OPEN_BYTES) {
-            context.refuse(open.size() + " calls wait for the primary, " + primary.orElseThrow());
+            context.refuse(open.size() + " calls are waiting for the primary, " + primary.orElseThrow());
             return;
         }
         open.put(call.index(), call);

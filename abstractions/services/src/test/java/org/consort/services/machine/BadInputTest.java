@@ -18,7 +18,7 @@ class BadInputTest {
             String message = assertThrows(
                             IllegalArgumentException.class, () -> services.proxy(NotesService.class, "ledger", timeout))
                     .getMessage();
-            assertTrue(message.contains("use 1 ms at least"), message);
+            assertTrue(message.contains("use at least 1 ms"), message);
         }
     }
 

@@ -16,9 +16,6 @@ final class RunningChecks {
             List.of("own name", "give each node a unique name in etc/org.consort.node.cfg"),
             List.of("wire version", "run the same version on both nodes: put the newer bundles into deploy/"),
             List.of(
-                    "does not believe",
-                    "use the same secret and security level on all members: see docs/security-levels.md"),
-            List.of(
                     "another security level",
                     "use the same secret and security level on all members: see docs/security-levels.md"),
             List.of(

@@ -214,7 +214,7 @@ class DoctorTest {
     void a_seed_that_is_no_address() throws Exception {
         node(freeAddress(), "127.0.0.1:78O0");
 
-        assertFinds("'127.0.0.1:78O0' is no address", "correct 'seeds' in etc/org.consort.group-main.cfg");
+        assertFinds("'127.0.0.1:78O0' is not a valid address", "correct 'seeds' in etc/org.consort.group-main.cfg");
     }
 
     @Test
@@ -254,7 +254,7 @@ class DoctorTest {
 
         Path secrets = Files.writeString(home.resolve("secrets"), "k1 = 0123456789012345678901234567890123456789\n");
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-r--r--"));
-        assertFinds("can be read or changed by others", "chmod 600");
+        assertFinds("can be read or changed by other users", "chmod 600");
 
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString("rw-------"));
         assertFinds("denies this node access", "different secret");
@@ -291,9 +291,9 @@ class DoctorTest {
     void typing_errors_in_the_group_of_a_stopped_node() throws Exception {
         node(freeAddress());
         write("org.consort.group-main", "name = main", "seds = x");
-        assertFinds("unknown setting 'seds'; nearest known: 'seeds'");
+        assertFinds("unknown setting 'seds'; closest match: 'seeds'");
         write("org.consort.group-main", "name = main", "ring.resilence = 1");
-        assertFinds("nearest known: 'resilience'");
+        assertFinds("closest match: 'resilience'");
         write("org.consort.group-main", "name = main", "protocol = rign");
         assertFinds("no protocol 'rign'", "org.consort.group-main.cfg");
 
@@ -318,7 +318,7 @@ class DoctorTest {
         node(freeAddress(), member("a", System.currentTimeMillis(), "main"));
         write("org.consort.transport.tcp-main", "prot = 7800", "port = 0");
 
-        assertFinds("unknown setting 'prot'; nearest known: 'port'");
+        assertFinds("unknown setting 'prot'; closest match: 'port'");
     }
 
     @Test

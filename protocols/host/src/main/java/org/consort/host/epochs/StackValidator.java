@@ -58,7 +58,7 @@ public final class StackValidator {
         boolean isMistyped = known.stream().anyMatch(type -> NameSuggestions.distance(type, protocol) <= MISTYPED);
         return "it has no protocol '" + protocol + "', only " + known
                 + (isMistyped
-                        ? "; nearest known: '"
+                        ? "; closest match: '"
                                 + NameSuggestions.to(protocol, known).get(0) + "'"
                         : ": install it there, and 'stack list' there shows when it is ready");
     }

@@ -57,7 +57,7 @@ public record SecurityLevel(Kind kind, String key) {
         List<String> known = List.of("none", "authenticated", "encrypted");
         throw new IllegalArgumentException("security=" + text + " is no security level; it is "
                 + "none, authenticated or encrypted, the last two with ':' and the name of a secret if there are several"
-                + "; nearest known: '" + NameSuggestions.to(kind, known).get(0) + "'");
+                + "; closest match: '" + NameSuggestions.to(kind, known).get(0) + "'");
     }
 
     /** The network path that a stack runs on: its transport at its level. */

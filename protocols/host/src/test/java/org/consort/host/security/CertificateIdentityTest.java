@@ -104,14 +104,14 @@ class CertificateIdentityTest {
                 identity(authority, "ended", as -> as.notAfter(Instant.now().minusSeconds(60)));
         CertificateIdentity early =
                 identity(authority, "early", as -> as.notBefore(Instant.now().plus(Duration.ofDays(10))));
-        assertTrue(denial(a, "ended", ended.sign(WHAT)).contains("not believed"));
-        assertTrue(denial(a, "early", early.sign(WHAT)).contains("not believed"));
+        assertTrue(denial(a, "ended", ended.sign(WHAT)).contains("not trusted"));
+        assertTrue(denial(a, "early", early.sign(WHAT)).contains("not trusted"));
     }
 
     @Test
     void another_authority_is_denied_even_of_the_same_name() {
         Authority other = new Authority(folder.resolve("elsewhere"), "authority");
-        assertTrue(denial(a, "b", identity(other, "b", as -> as).sign(WHAT)).contains("not believed"));
+        assertTrue(denial(a, "b", identity(other, "b", as -> as).sign(WHAT)).contains("not trusted"));
     }
 
     @Test

@@ -33,7 +33,7 @@ class SecurityLevelTest {
     void what_is_no_level_is_refused_with_the_nearest(String text) {
         String why = assertThrows(IllegalArgumentException.class, () -> SecurityLevel.parse(text))
                 .getMessage();
-        assertTrue(why.contains("nearest known"), why);
+        assertTrue(why.contains("closest match"), why);
     }
 
     @Test

@@ -34,8 +34,8 @@ public final class CrashReportCodec {
     public static CrashReport decode(ByteReader body) {
         body.check(body.getByte() == MessageType.CRASH_REPORT, "a crash report of unknown type");
         String group = HandshakeFields.text(body);
-        MemberId member =
-                HandshakeFields.member(body).orElseThrow(() -> new MalformedException("a crash report about nobody"));
+        MemberId member = HandshakeFields.member(body)
+                .orElseThrow(() -> new MalformedException("a crash report that names no member"));
         return new CrashReport(group, member, HandshakeFields.rest(body));
     }
 }

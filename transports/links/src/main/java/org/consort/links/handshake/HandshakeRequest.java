@@ -51,7 +51,7 @@ public record HandshakeRequest(
         String address = HandshakeFields.text(body);
         Optional<MemberId> expected = HandshakeFields.member(body);
         boolean greeting = type == MessageType.GREET;
-        body.check(greeting || expected.isPresent(), "a request for a link to nobody");
+        body.check(greeting || expected.isPresent(), "a link request without a target");
         return new HandshakeRequest(
                 group, from, address, greeting ? Optional.empty() : expected, HandshakeFields.extension(body));
     }

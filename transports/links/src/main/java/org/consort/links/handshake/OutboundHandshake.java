@@ -85,7 +85,9 @@ public abstract class OutboundHandshake implements DialAttempt {
         timer = loop.schedule(this::timedOut, TimeUnit.MILLISECONDS.toNanos(context.handshakeMillis()));
         Optional<Endpoint> endpoint = Endpoint.parse(address).filter(e -> e.port() > 0);
         if (endpoint.isEmpty()) {
-            fail(ConnectFailure.NO_ADDRESS, "'" + address + "' is no address; it must be host:port or [IPv6]:port");
+            fail(
+                    ConnectFailure.NO_ADDRESS,
+                    "'" + address + "' is not a valid address; it must be host:port or [IPv6]:port");
             return;
         }
         context.resolver()
@@ -108,7 +110,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     protected final boolean failsIfSelfConnected(SocketAddress local, SocketAddress remote) {
         boolean isSelf = local.equals(remote);
         if (isSelf) {
-            fail(ConnectFailure.NOBODY, "nothing listens there");
+            fail(ConnectFailure.NOBODY, "nothing is listening there");
         }
         return isSelf;
     }
@@ -180,7 +182,7 @@ public abstract class OutboundHandshake implements DialAttempt {
         if (response.refusal().isPresent()) {
             fail(response.refusal().get(), who, response.why());
         } else if (who.isEmpty() || !request.expected().map(who.get()::equals).orElse(true)) {
-            fail(ConnectFailure.OTHER_MEMBER, who, "it is another member than the one dialled");
+            fail(ConnectFailure.OTHER_MEMBER, who, "it is not the expected member");
         } else {
             end();
             outcome.met(accepted(response, rest), who.get());
