@@ -80,9 +80,9 @@ class ConsolePageTest {
     @Test
     void a_warning_of_a_group_that_goes_on_is_shown() throws Exception {
         ObjectNode pulse = CannedNode.pulse("ring", THREE);
-        pulse.withObject("/group").put("why", "another group of this name runs, with x");
+        pulse.withObject("/group").put("why", "another group with this name is running, with x");
         open(pulse);
-        browser.await("#story", "Another group of this name runs, with x.");
+        browser.await("#story", "Another group with this name is running, with x.");
     }
 
     @Test

@@ -95,7 +95,7 @@ final class ContainerGroup implements AutoCloseable {
                 "an outcome",
                 () -> {
                     outcome.set(ask(number, "stack " + stack).get("outcome"));
-                    return !outcome.get().endsWith("is under way; try again]");
+                    return !outcome.get().endsWith("is in progress; try again]");
                 },
                 outcome::get);
         assertTrue(outcome.get().startsWith("Done"), outcome.get());

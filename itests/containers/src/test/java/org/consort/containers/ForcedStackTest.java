@@ -62,7 +62,7 @@ class ForcedStackTest {
         a.run("shell", "submit before").expect(0);
         c.run("shell", "stack set quorum --force --yes")
                 .expect(1)
-                .says("not wedged")
+                .says("not stuck")
                 .says("--insist");
         signal("STOP", a);
         signal("STOP", b);

@@ -50,7 +50,7 @@ class RollingUpgradeTest {
                     "a refusal by the group",
                     () -> group.ask(2, "report")
                             .get("why")
-                            .contains("the joiner's protocol 'ring' speaks wire version 2.0, the group 1.0"),
+                            .contains("the joiner's protocol 'ring' uses wire version 2.0, but the group uses 1.0"),
                     () -> group.ask(2, "report") + group.get(0).log());
             group.awaitProgress(0);
 

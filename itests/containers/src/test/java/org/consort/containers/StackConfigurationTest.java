@@ -104,7 +104,7 @@ class StackConfigurationTest {
         awaitSaid(a, "transport = fast");
         awaitStack(a, "ring over fast");
         awaitSaid(a, "tcp@" + a.address());
-        assertTrue(a.log().contains("transport=fast was=tcp"), a.log());
+        assertTrue(a.log().contains("transport=fast previous=tcp"), a.log());
 
         b.run("stop").expect(0);
         configure(b, "transport = tcp");

@@ -36,7 +36,7 @@ class ReportedStateTest {
                 hearing.heard.stream().filter(one -> one.startsWith("b ACTIVE")).toList();
         assertEquals(3, ofB.size(), hearing.heard::toString);
         assertEquals("b ACTIVE ", ofB.get(0));
-        assertTrue(ofB.get(1).startsWith("b ACTIVE this member's disk fails: "), ofB::toString);
+        assertTrue(ofB.get(1).startsWith("b ACTIVE this member's disk is failing: "), ofB::toString);
         assertEquals("b ACTIVE ", ofB.get(2));
         assertTrue(hearing.heard.stream().noneMatch(one -> one.startsWith("a ACTIVE t") || one.contains("BLOCKED")));
     }
@@ -50,7 +50,7 @@ class ReportedStateTest {
                         new Schedule.Timed(0, new Fault.DiskSmall("b", 400_000)),
                         new Schedule.Timed(100, new Fault.Crash("c", false, -1))));
 
-        assertNeverHeard("disk fails");
+        assertNeverHeard("disk is failing");
     }
 
     @Test

@@ -82,7 +82,7 @@ public final class ConsortNode implements Node {
                 throw new IllegalStateException("node " + name() + " is closed");
             }
             if (groups.containsKey(group.name())) {
-                throw new IllegalStateException("node " + name() + " already takes part in group " + group.name());
+                throw new IllegalStateException("node " + name() + " is already a member of group " + group.name());
             }
             Request request = request(group, own);
             hosted = new HostedGroup(context(request), this::left);
@@ -124,8 +124,8 @@ public final class ConsortNode implements Node {
     static ProtocolFactory protocol(GroupSettings asked, ModuleRegistry modules) {
         return modules.protocol(asked.protocol())
                 .orElseThrow(() -> new IllegalArgumentException("group " + asked.name() + ": there is no protocol '"
-                        + asked.protocol() + "'; installed are " + modules.protocolTypes()
-                        + ". If the name is right, its module is missing"));
+                        + asked.protocol() + "'; the installed protocols are " + modules.protocolTypes()
+                        + ". If the name is correct, its module is missing"));
     }
 
     /**
@@ -195,7 +195,7 @@ public final class ConsortNode implements Node {
             for (String name : asked.abstractions()) {
                 if (!all.containsKey(name)) {
                     throw new IllegalArgumentException("group " + group.name() + ": there is no model '" + name
-                            + "' to carry; installed are " + all.keySet());
+                            + "'; the installed models are " + all.keySet());
                 }
             }
             all.keySet().retainAll(asked.abstractions());

@@ -126,7 +126,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
 
     private void openMember(Collection<String> learned) {
         if (leaving) {
-            end("left before it had joined");
+            end("left before joining");
             return;
         }
         if (updates.delayStart(() -> openMember(learned))) {
@@ -144,8 +144,8 @@ final class HostedGroup implements Group, LocalMember.Owner {
                 status.setTransport(host.path());
             }
             // Most often, the channel of the previous incarnation is not quite closed yet.
-            status.state(State.JOINING, "the transport opens no channel: " + e.getMessage() + "; trying again");
-            LOG.info("group={} member={} opens no channel, tries again: {}", name(), self(), e.toString());
+            status.state(State.JOINING, "the transport can't open a channel: " + e.getMessage() + "; trying again");
+            LOG.info("group={} member={} can't open a channel, retrying: {}", name(), self(), e.toString());
             host.environment().after(RETRY_NANOS, () -> openMember(learned));
         }
     }
@@ -196,7 +196,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
         host.counters().add(Count.REJOINS);
         status.reincarnate(nextIdentity(
                 self().name(), Math.max(host.notes().latestIncarnation(), self().incarnation()), host.environment()));
-        String when = waitNanos == 0 ? "" : " in " + waitNanos / 1_000_000 + " ms, since this happens again and again";
+        String when = waitNanos == 0 ? "" : " in " + waitNanos / 1_000_000 + " ms, because this keeps happening";
         status.state(State.JOINING, why + "; rejoining as " + self() + when);
         host.environment().after(waitNanos, () -> openMember(learned));
     }
@@ -302,8 +302,9 @@ final class HostedGroup implements Group, LocalMember.Owner {
     @Override
     public View view() {
         return status.view()
-                .orElseThrow(() -> new IllegalStateException("group " + name() + " has installed no view here yet: "
-                        + stateDetail() + "; wait for it with group.joined().join()"));
+                .orElseThrow(() ->
+                        new IllegalStateException("group " + name() + " has not installed a view on this node yet: "
+                                + stateDetail() + "; wait for it with group.joined().join()"));
     }
 
     @Override
@@ -378,7 +379,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
             List<String> carried =
                     models.apis().keySet().stream().map(Class::getName).toList();
             return new IllegalArgumentException(
-                    "group " + name() + " carries no " + type.getName() + "; it carries " + carried);
+                    "group " + name() + " has no model " + type.getName() + "; its models are " + carried);
         }));
     }
 
@@ -418,7 +419,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
             of.context().execute(of::leave);
         }
         // The transport may have been removed together with the thread that would leave gracefully.
-        host.environment().after(leaveLimitNanos(), () -> abandon("left without its thread's help"));
+        host.environment().after(leaveLimitNanos(), () -> abandon("left without a response from the group's thread"));
         return left.copy();
     }
 }

@@ -58,7 +58,7 @@ public final class JvmNodeFactory implements NodeFactory {
             return directory;
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "this node can't keep its files in " + directory + ": " + e.getMessage()
+                    "this node can't store its files in " + directory + ": " + e.getMessage()
                             + "; set the system property " + DATA_PROPERTY
                             + " to a directory that only this user can change",
                     e);

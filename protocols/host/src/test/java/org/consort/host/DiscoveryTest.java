@@ -105,7 +105,7 @@ class DiscoveryTest {
         Group a = cluster.start("a", "a:1");
         cluster.network.run(3_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.stateDetail().contains("dns:all:1: the name is not known"), a.stateDetail());
+        assertTrue(a.stateDetail().contains("dns:all:1: unknown host name"), a.stateDetail());
 
         cluster.network.names = (node, host) -> List.of("at-a");
         cluster.awaitTogether("a:1");
@@ -122,7 +122,7 @@ class DiscoveryTest {
         assertEquals(Group.State.JOINING, a.state());
         assertTrue(
                 a.stateDetail().contains("when 3 nodes have met")
-                        && a.stateDetail().contains("here are 2"),
+                        && a.stateDetail().contains("nodes so far: 2"),
                 a.stateDetail());
     }
 
@@ -171,7 +171,7 @@ class DiscoveryTest {
         refused("found.quorum", List.of("dns:all:1"), "");
         refused("dns:HOST:PORT", List.of("dns:all"), "2");
         refused("file:/PATH", List.of("file:seeds"), "2");
-        refused("Remove it", List.of("at-a"), "2");
+        refused("Remove the setting", List.of("at-a"), "2");
     }
 
     private static void refused(String because, List<String> seeds, String quorum) {

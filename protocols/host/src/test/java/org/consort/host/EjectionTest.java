@@ -84,7 +84,7 @@ class EjectionTest {
             cluster.network.await("its end", () -> !cluster.group("c").self().equals(before));
             String why = cluster.group("c").stateDetail();
             assertTrue(why.contains("ejected: planted"), why);
-            assertEquals(i > 0, why.contains("again and again"), why);
+            assertEquals(i > 0, why.contains("keeps happening"), why);
             awaitBack(cluster, "c", before, "a", "b", "c");
             waits.add((cluster.network.nowNanos() - began) / TestNetwork.MILLI);
         }

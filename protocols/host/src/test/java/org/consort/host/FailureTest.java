@@ -260,8 +260,7 @@ class FailureTest {
             cluster.submit(other, "alone");
             assertEquals(Group.State.LEFT, cluster.group(failing).state());
             assertTrue(
-                    cluster.group(failing).stateDetail().matches(".*model .* has thrown .*planted.*"),
-                    cluster.standing());
+                    cluster.group(failing).stateDetail().matches(".*model .* threw .*planted.*"), cluster.standing());
             assertTrue(
                     log.lines().anyMatch(line -> line.matches(".*CONSORT-H111.* member=" + failing + ".*planted")),
                     log);

@@ -189,7 +189,7 @@ class GroupIdentityTest {
         Group a = cluster.start("a");
         cluster.network.run(10_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.stateDetail().contains("can't read in which view"), a.stateDetail());
+        assertTrue(a.stateDetail().contains("can't read its last view"), a.stateDetail());
 
         cluster.network.heal();
         cluster.awaitTogether("a", "b");
@@ -286,7 +286,7 @@ class GroupIdentityTest {
             if (isEmpty) {
                 cluster.awaitTogether("a", "c");
             } else {
-                cluster.network.await("a warning", () -> c.stateDetail().contains("another group of this name"));
+                cluster.network.await("a warning", () -> c.stateDetail().contains("another group with this name"));
             }
         }
     }
@@ -360,7 +360,7 @@ class GroupIdentityTest {
         for (String name : List.of("a", "b")) {
             cluster.network.await(
                     "a warning at " + name,
-                    () -> cluster.group(name).stateDetail().contains("another group of this name"));
+                    () -> cluster.group(name).stateDetail().contains("another group with this name"));
             assertEquals(Group.State.ACTIVE, cluster.group(name).state());
         }
         cluster.kill("b");

@@ -150,7 +150,7 @@ class JoinTest {
         cluster.network.await("a reason", () -> b.stateDetail().contains("the history can't be read"));
         Group a = cluster.group("a");
         assertEquals(Group.State.ACTIVE, a.state());
-        assertTrue(a.stateDetail().contains("can't give the group's state to joiners"), a.stateDetail());
+        assertTrue(a.stateDetail().contains("can't send the group's state to joiners"), a.stateDetail());
 
         cluster.history("a").isUnreadable = false;
         cluster.awaitTogether("a", "b");
@@ -168,7 +168,7 @@ class JoinTest {
         cluster.network.run(1_000);
         cluster.start("c");
         cluster.network.await(
-                "a transfer", () -> cluster.group("c").stateDetail().contains("lets this node in"));
+                "a transfer", () -> cluster.group("c").stateDetail().contains("is admitting this node"));
         cluster.kill("a");
         cluster.awaitTogether("b", "c");
 
@@ -287,7 +287,7 @@ class JoinTest {
         cluster.settings = right.protocol("sequenser");
         String why = assertThrows(IllegalArgumentException.class, () -> cluster.start("c"))
                 .getMessage();
-        assertTrue(why.contains("no protocol 'sequenser'; installed are [sequencer]"), why);
+        assertTrue(why.contains("no protocol 'sequenser'; the installed protocols are [sequencer]"), why);
     }
 
     @Test
@@ -307,7 +307,7 @@ class JoinTest {
 
         Group c = cluster.start("c");
         cluster.network.run(10_000);
-        assertTrue(c.stateDetail().contains("makes no progress"), c.stateDetail());
+        assertTrue(c.stateDetail().contains("has stalled"), c.stateDetail());
         String other = c.stateDetail().contains("from " + cluster.group("a").self()) ? "b" : "a";
         cluster.network.letGo(other + "/consort-orders-transfer");
         cluster.network.run(25_000);

@@ -127,7 +127,7 @@ class ModelBundleUpdatesTest {
         cluster.awaitTogether("a", "c");
         cluster.network.await(
                 "the reason",
-                () -> cluster.group("b").stateDetail().contains("away for more than replace.limit.ms=3000"));
+                () -> cluster.group("b").stateDetail().contains("unavailable for more than replace.limit.ms=3000"));
         cluster.history("a").add("without b");
 
         assertTrue(bring("b"));

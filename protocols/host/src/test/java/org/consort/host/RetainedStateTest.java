@@ -28,7 +28,7 @@ class RetainedStateTest {
         cluster.startAll("a");
         cluster.submit("a", "before");
         Group b = cluster.start("b");
-        cluster.network.await("b has the state", () -> b.stateDetail().contains("waiting for the view"));
+        cluster.network.await("b has the state", () -> b.stateDetail().contains("waiting for a view"));
         cluster.network.reporters.forget("a");
         cluster.kill("a");
         cluster.network.await("b looks for others", () -> b.stateDetail().contains("--force"));
@@ -140,7 +140,7 @@ class RetainedStateTest {
 
         cluster.network.changeSecret("at-b");
         Group b = cluster.start("b");
-        cluster.network.await("the denial", () -> a.stateDetail().contains("denies this one"));
+        cluster.network.await("the denial", () -> a.stateDetail().contains("denies access to this node"));
         assertTrue(a.stateDetail().contains("'security'") && !a.stateDetail().contains("--force"), a.stateDetail());
         cluster.network.await("advice", () -> b.stateDetail().contains("secrets"));
         assertFalse(b.stateDetail().contains("found=always"), b.stateDetail());

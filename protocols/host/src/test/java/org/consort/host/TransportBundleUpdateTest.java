@@ -78,7 +78,7 @@ class TransportBundleUpdateTest {
         cluster.awaitTogether("a", "c");
         cluster.network.await(
                 "the reason",
-                () -> cluster.group("b").stateDetail().contains("away for more than replace.limit.ms=3000"));
+                () -> cluster.group("b").stateDetail().contains("unavailable for more than replace.limit.ms=3000"));
         assertTrue(bring("b"));
 
         cluster.awaitTogether("a", "b", "c");

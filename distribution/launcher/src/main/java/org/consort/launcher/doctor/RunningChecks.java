@@ -13,7 +13,7 @@ final class RunningChecks {
 
     /** Part of a reason, and the remedy for it. The first match is used. */
     private static final List<List<String>> REMEDIES = List.of(
-            List.of("own name", "give each node a unique name in etc/org.consort.node.cfg"),
+            List.of("same name as this node", "give each node a unique name in etc/org.consort.node.cfg"),
             List.of("wire version", "run the same version on both nodes: put the newer bundles into deploy/"),
             List.of(
                     "another security level",

@@ -325,7 +325,7 @@ class DoctorTest {
     void what_a_running_container_complains_of_comes_with_a_remedy() {
         List<Finding> found = RunningChecks.read("""
                 {"running":true,"problems":["org.consort.group: waits for org.consort.spi.protocol.ProtocolFactory"],
-                "groups":[{"group":"main","state":"ACTIVE","why":""},{"group":"x","state":"JOINING","why":"a node with this node's own name"}]}""");
+                "groups":[{"group":"main","state":"ACTIVE","why":""},{"group":"x","state":"JOINING","why":"a node with the same name as this node"}]}""");
 
         assertEquals(2, found.size(), found::toString);
         assertTrue(found.get(0).remedy().contains("deploy/"), found::toString);

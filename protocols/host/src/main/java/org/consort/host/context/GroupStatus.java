@@ -37,7 +37,7 @@ public final class GroupStatus {
     private final Listeners listeners = new Listeners();
     private final BlockedClock blocked;
     private final CompletableFuture<View> joined;
-    private volatile Status status = new Status(State.JOINING, "the node has only begun to look for the group");
+    private volatile Status status = new Status(State.JOINING, "the node has just started looking for the group");
     private volatile MemberId self;
     private volatile @Nullable MemberExecutor member;
     private volatile @Nullable View view;

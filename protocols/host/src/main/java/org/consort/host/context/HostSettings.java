@@ -140,13 +140,14 @@ public record HostSettings(
         }
         if (needed && quorum == 0) {
             throw new IllegalArgumentException("group " + group.name()
-                    + ": seeds that are looked up have no first one to found the group; set 'found.quorum' to how many nodes"
-                    + " must have met before one of them does: more than half of all that may start at once");
+                    + ": with seeds that are looked up, there is no first seed to found the group; set"
+                    + " 'found.quorum' to the number of nodes that must meet before one of them founds it: more"
+                    + " than half of all nodes that may start at the same time");
         }
         if (quorum > 0 && !needed) {
             throw new IllegalArgumentException("group " + group.name()
-                    + ": 'found.quorum' is for seeds that are looked up (dns:HOST:PORT, file:/PATH), with found=auto; of others the first founds"
-                    + " the group. Remove it");
+                    + ": 'found.quorum' applies only to seeds that are looked up (dns:HOST:PORT, file:/PATH),"
+                    + " with found=auto; otherwise the first seed founds the group. Remove the setting");
         }
         return quorum;
     }
@@ -167,7 +168,8 @@ public record HostSettings(
         if (2 * heartbeat > suspicion) {
             throw new IllegalArgumentException(
                     "heartbeat.ms=" + heartbeat + " is more than half of suspicion.timeout.ms=" + suspicion
-                            + ": one lost heartbeat would make a suspect; lower it or raise the timeout");
+                            + ": a single lost heartbeat would make a member suspected; lower heartbeat.ms or"
+                            + " raise the timeout");
         }
         return new Timing(
                 suspicion * MILLI,

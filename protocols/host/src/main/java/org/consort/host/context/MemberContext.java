@@ -120,7 +120,7 @@ public final class MemberContext {
                 }
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("group={} a task came after the transport was closed, so this member ends", name(), e);
+            LOG.debug("group={} a task arrived after the transport was closed, so this member stops", name(), e);
         }
     }
 

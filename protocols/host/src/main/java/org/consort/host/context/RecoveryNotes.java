@@ -172,8 +172,8 @@ public final class RecoveryNotes {
         int forces = View.forces(other);
         return line == 0 || line == other || forces > 0 && forces >= View.forces(line)
                 ? Optional.empty()
-                : Optional.of("the group that runs is not the one whose log this node has in " + where
-                        + ": it was founded anew, perhaps by a node that had lost its log. Stop it and"
-                        + " start the nodes that have the log. Move the log away only if nobody needs what it holds");
+                : Optional.of("the running group is not the one whose log this node has in " + where
+                        + ": it was founded again, perhaps by a node that had lost its log. Stop that group and"
+                        + " start the nodes that have the log. Move the log away only if nobody needs its contents");
     }
 }

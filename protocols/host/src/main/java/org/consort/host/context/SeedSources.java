@@ -33,7 +33,7 @@ public final class SeedSources {
                 return Optional.of("seed '" + seed + "' has no port: write dns:HOST:PORT");
             }
             if (!dns && !Path.of(source.group(3)).isAbsolute()) {
-                return Optional.of("seed '" + seed + "' is not the whole path of a file: write file:/PATH");
+                return Optional.of("seed '" + seed + "' is not an absolute path: write file:/PATH");
             }
         }
         return Optional.empty();

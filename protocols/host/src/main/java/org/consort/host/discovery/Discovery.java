@@ -139,6 +139,6 @@ public final class Discovery {
         if (e instanceof NoSuchFileException) {
             return "there is no such file";
         }
-        return e instanceof java.net.UnknownHostException ? "the name is not known" : String.valueOf(e.getMessage());
+        return e instanceof java.net.UnknownHostException ? "unknown host name" : String.valueOf(e.getMessage());
     }
 }

@@ -203,13 +203,14 @@ public final class Seeds {
         at(address).ifPresent(seed -> {
             switch (refusal) {
                 case NOBODY -> seed.update(Status.NOBODY, "nobody there");
-                case NO_SUCH_GROUP -> seed.update(Status.NOT_IN, "a node that takes no part in this group");
+                case NO_SUCH_GROUP -> seed.update(Status.NOT_IN, "a node that is not in this group");
                 case SELF -> {
                     seed.update(Status.SELF, "this node");
                     seed.isThisNode = true;
                 }
                 case SAME_NAME ->
-                    seed.update(Status.TURNED_AWAY, "a node with this node's own name: give each a name of its own");
+                    seed.update(
+                            Status.TURNED_AWAY, "a node with the same name as this node: give each node a unique name");
                 case SILENT, OTHER_MEMBER, INCOMPATIBLE, DENIED, NO_ADDRESS -> {
                     seed.update(Status.SILENT, why);
                     seed.remedy = remedy(refusal);
@@ -220,10 +221,11 @@ public final class Seeds {
 
     private static String remedy(ConnectFailure refusal) {
         return switch (refusal) {
-            case NO_ADDRESS -> "correct the setting 'seeds': the group may be at an address that is misspelt";
-            case DENIED -> "have the same 'security' and secrets at this node as there, and restart it";
+            case NO_ADDRESS -> "correct the setting 'seeds': the group may be at a misspelled address";
+            case DENIED -> "give this node the same 'security' setting and secrets as that node, and restart it";
             case INCOMPATIBLE ->
-                "name the port of a node's transport in 'seeds', not that of HTTP, and have the same version of Consort and the same TLS settings at all nodes";
+                "use the port of a node's transport in 'seeds', not its HTTP port, and use the same Consort"
+                        + " version and TLS settings on all nodes";
             default -> "";
         };
     }
@@ -354,7 +356,7 @@ public final class Seeds {
         return ". If " + condition
                 + (anyAnswered
                         ? ", see 'Starting over with an empty group' in docs/operations.md"
-                        : ", set found=always at one node; the group then starts empty, without its old state");
+                        : ", set found=always on one node; the group then starts empty, without its old state");
     }
 
     private String rule(Found found) {
@@ -369,12 +371,12 @@ public final class Seeds {
             return "this node never founds a group (found=never)";
         }
         if (all.values().stream().anyMatch(seed -> seed.status == Status.TURNED_AWAY)) {
-            return "this node joins as soon as it is let in";
+            return "this node joins as soon as it is admitted";
         }
         if (holder.isPresent()) {
             return holder.get()
-                    + " has retained the group's state, and continues with it when all nodes that may have newer state have answered. If they never return,"
-                    + " it says what to do";
+                    + " has retained the group's state, and continues with it once all nodes that may have newer"
+                    + " state have answered. If they never return, its status says what to do";
         }
         if (!unheard.isEmpty()) {
             return "this node was in the group with " + String.join(", ", unheard)
@@ -382,7 +384,8 @@ public final class Seeds {
         }
         if (quorum > 0) {
             return "when " + quorum
-                    + " nodes have met (found.quorum), and no address is silent, the one whose name comes first founds the group; here are "
+                    + " nodes have met (found.quorum), and every address has answered, the node whose name sorts"
+                    + " first founds the group; nodes so far: "
                     + (others().size() + 1);
         }
         return ruleOfTheFirstSeed();
@@ -391,21 +394,22 @@ public final class Seeds {
     private String ruleOfTheFirstSeed() {
         if (isFirst() && founder().isPresent()) {
             return "both this node and " + founder().get()
-                    + " are the first of their own seeds, and the latter founds the group: give all nodes the same seeds in the same order";
+                    + " are first in their own seed lists, and the latter founds the group: give all nodes the"
+                    + " same seeds in the same order";
         }
         if (!isFirst()
                 && at(configured.get(0))
                         .filter(seed -> seed.status == Status.NOT_IN)
                         .isPresent()) {
             return "the first seed, " + configured.get(0)
-                    + ", founds the group when all its own seeds have answered, if it is the first of them: give all nodes the same"
-                    + " seeds in the same order";
+                    + ", founds the group once all of its seeds have answered, provided that it is first in its"
+                    + " own list: give all nodes the same seeds in the same order";
         }
         String beginsAnew = lastResort("it never returns");
         return isFirst()
-                ? "this node founds the group once every other seed has answered that it isn't there. A silent one may have the group's state: bring it back"
-                        + beginsAnew
+                ? "this node founds the group once every other seed has answered that the group isn't there. A"
+                        + " silent seed may have the group's state: bring it back" + beginsAnew
                 : "this node is not the first seed, so it does not found the group: start " + configured.get(0)
-                        + ", or correct 'seeds' if nobody is to be there" + beginsAnew;
+                        + ", or correct 'seeds' if no node should be at that address" + beginsAnew;
     }
 }

@@ -51,7 +51,8 @@ public final class Epochs {
         }
 
         Protocol machine() {
-            return Objects.requireNonNull(machine, "the factory used the context before it had made the machine");
+            return Objects.requireNonNull(
+                    machine, "the factory used the ProtocolContext before it had returned the protocol");
         }
 
         @Override
@@ -60,7 +61,8 @@ public final class Epochs {
                     filled == frame
                             && filled.length() >= FrameKind.HEADER
                             && filled.fields().getInt(1) == (int) number,
-                    "a frame of epoch %d that ProtocolContext.frame() did not give, %d bytes: do not clear it",
+                    "a frame of epoch %d that did not come from ProtocolContext.frame(), %d bytes: do not"
+                            + " clear it",
                     number,
                     filled.length());
             return listener.send(to, stack.path(), filled);
@@ -412,7 +414,7 @@ public final class Epochs {
     }
 
     private Epoch current() {
-        return Objects.requireNonNull(current, "no epoch has begun");
+        return Objects.requireNonNull(current, "no epoch has started");
     }
 
     private int ordinalIn(View view) {

@@ -58,7 +58,8 @@ public final class ProtocolDriver implements MembershipListener {
         } else if ((waits || !epochs.hasBegun(frame.epoch())) && !early.add(frame, slab, offset, length)) {
             context.counters().add(Count.FRAMES_EARLY_LOST);
             context.finish(
-                    End.EXCLUDED, "the others changed to another stack, and this member could not follow in time");
+                    End.EXCLUDED,
+                    "the other members changed to another stack, and this member could not follow in time");
         }
     }
 

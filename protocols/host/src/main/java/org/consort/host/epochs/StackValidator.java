@@ -38,8 +38,9 @@ public final class StackValidator {
             found.get().factory().validate(found.get().settings(), view);
             boolean keeps = present.factory().isDurable(present.settings());
             return keeps && !isDurable(found.get(), present)
-                    ? Optional.of("the group's log is on disk, and would be left behind there: a later start would"
-                            + " take it for the newest; choose a stack with durable storage")
+                    ? Optional.of(
+                            "the group's log is on disk and would become stale: a later start would mistake it for the"
+                                    + " newest; choose a stack with durable storage")
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -60,6 +61,6 @@ public final class StackValidator {
                 + (isMistyped
                         ? "; closest match: '"
                                 + NameSuggestions.to(protocol, known).get(0) + "'"
-                        : ": install it there, and 'stack list' there shows when it is ready");
+                        : ": install it there; 'stack list' on that node shows when it is ready");
     }
 }

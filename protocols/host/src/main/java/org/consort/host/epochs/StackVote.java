@@ -83,10 +83,10 @@ public final class StackVote {
      */
     public Optional<Decision> proposed(StackEntry.Proposal proposal, String by, ProtocolStack present) {
         if (decided.isPresent()) {
-            return refusal(proposal.token(), "a change to " + decided.get().stack() + " is being made; try again");
+            return refusal(proposal.token(), "a change to " + decided.get().stack() + " is being applied; try again");
         }
         if (pending.isPresent()) {
-            return refusal(proposal.token(), "a change to " + pending.get().stack() + " is under way; try again");
+            return refusal(proposal.token(), "a change to " + pending.get().stack() + " is in progress; try again");
         }
         if (proposal.stack().equals(present) != proposal.again()) {
             return refusal(proposal.token(), "the group runs on " + present + (proposal.again() ? " now" : " already"));
@@ -190,7 +190,7 @@ public final class StackVote {
         if (in.getByte() != 0) {
             StackEntry entry = StackEntry.read(ByteReader.of(in.getBytes(1 << 20)));
             if (!(entry instanceof StackEntry.Proposal proposal)) {
-                throw new org.consort.spi.MalformedException("an answer where a proposal was expected");
+                throw new org.consort.spi.MalformedException("expected a proposal, but got an answer");
             }
             pending = Optional.of(proposal);
             origin = in.getText();

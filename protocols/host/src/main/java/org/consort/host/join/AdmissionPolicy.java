@@ -52,7 +52,7 @@ public final class AdmissionPolicy implements MembershipListener {
         if (alive) {
             Member holder = view.member(id.name()).orElseThrow();
             return Optional.of("a member named '" + id.name() + "' is alive at " + holder.addresses()
-                    + ": give each node a name of its own");
+                    + ": give each node a unique name");
         }
         return refusedByProtocol(request.joiner(), view);
     }
@@ -74,7 +74,7 @@ public final class AdmissionPolicy implements MembershipListener {
         }
         if (epochs.isEnding()) {
             // Between the entry that decided the change and the next epoch, the current state belongs to neither epoch.
-            return Optional.of("the group's stack changes at this moment");
+            return Optional.of("the group's stack is changing");
         }
         return state.missingModel();
     }
@@ -107,8 +107,8 @@ public final class AdmissionPolicy implements MembershipListener {
                 .map(text -> ModuleVersion.parse(text).name())
                 .toList();
         if (!names.equals(models.names())) {
-            return Optional.of("the group carries the models " + models.names() + "; the joiner has " + names
-                    + ": all members must carry the same");
+            return Optional.of("the group has the models " + models.names() + "; the joiner has " + names
+                    + ": all members must have the same models");
         }
         return models.versions().stream()
                 .map(ModuleVersion::parse)
@@ -143,7 +143,7 @@ public final class AdmissionPolicy implements MembershipListener {
             state.stack().factory().validate(state.stack().settings(), next);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            return Optional.of("the protocol can't run with one member more: " + e.getMessage());
+            return Optional.of("the protocol can't run with another member: " + e.getMessage());
         }
     }
 }

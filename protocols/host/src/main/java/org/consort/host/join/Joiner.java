@@ -208,11 +208,11 @@ public final class Joiner {
 
     private void accepted(MemberId by, JoinResponse response) {
         LOG.info("group={} member={} sponsor={}", context.name(), context.self(), by);
-        retainedRestart.refuseForce(by + " is in the group, and lets this node in");
+        retainedRestart.refuseForce(by + " is in the group, and is admitting this node");
         if (!recovery.yieldToRunningGroup()) {
             state.missing().learn(response.others());
             receiver = new StateReceiver(context, state, models, peers, sender, this, by);
-            context.explain(by + " lets this node in; waiting for the group's state");
+            context.explain(by + " is admitting this node; waiting for the group's state");
         }
     }
 
@@ -227,7 +227,7 @@ public final class Joiner {
         if (!redirect.isPossible(response.transport())) {
             seed.update(
                     Status.TURNED_AWAY,
-                    "refused: " + response.why() + ", which this node does not have: configure one of that name");
+                    "refused: " + response.why() + ", which this node does not have: configure one with that name");
         } else {
             if (recovery.hasLog()) {
                 context.notes().continuesOn(state.epoch(), response.transport());
@@ -298,7 +298,7 @@ public final class Joiner {
             if (retained > 0) {
                 retainedRestart.restore();
             } else if (models.isUsed()) {
-                context.finish(End.RENEWED, "the group whose state this node had begun to restore is gone");
+                context.finish(End.RENEWED, "the group whose state this node was restoring is gone");
             } else {
                 membership.found();
             }
@@ -325,7 +325,7 @@ public final class Joiner {
                                 next.get(),
                                 context.now(),
                                 LEVEL_PAUSE_FACTOR * context.settings().timing().joinRetryNanos())) {
-            redirect.to(next.get(), "another node denies this one: " + denied.get());
+            redirect.to(next.get(), "another node denies access to this node: " + denied.get());
         }
         denied = Optional.empty();
     }
@@ -336,15 +336,16 @@ public final class Joiner {
             return "";
         }
         if (context.notes().isLastViewUnreadable()) {
-            return "this node can't read in which view of the group it was last (CONSORT-H410), so it does not know who may have the group's state: it waits for"
-                    + " members, and founds no group" + search.seeds().lastResort("no other node has the state");
+            return "this node can't read its last view of the group (CONSORT-H410), so it does not know who may have"
+                    + " the group's state: it waits for members, and does not found a group"
+                    + search.seeds().lastResort("no other node has the state");
         }
         if (!context.notes().isOnlySetAside()) {
             return "";
         }
-        return "this node set its log aside when the group was forced to go on without it, and has had no other since: it waits for members that"
-                + " have the group's log, and founds no other group. To give up what they may know, move "
-                + recovery.directory() + " away";
+        return "this node set its log aside when the group was forced to continue without it, and has had no log"
+                + " since: it waits for members that have the group's log, and does not found a new group. To give up"
+                + " the state that they may have, move " + recovery.directory() + " away";
     }
 
     /** Whether this node founds the group if nobody has it. */
@@ -373,7 +374,7 @@ public final class Joiner {
 
     /** The answer while this node recovers the group from its log. */
     JoinResponse recovering(JoinRequest request) {
-        String why = "this node has the group's log and recovers the group: "
+        String why = "this node has the group's log and is recovering the group: "
                 + context.status().stateDetail();
         return new JoinResponse(JoinResponse.Verdict.WAIT, why, "", search.met(request.joiner()));
     }
@@ -398,7 +399,7 @@ public final class Joiner {
         StateReceiver coming = receiver;
         receiver = null;
         search.restart(context.now());
-        context.explain("joining begins again: " + why);
+        context.explain("restarting the join: " + why);
         if (coming != null) {
             coming.close();
             if (coming.hasState() && state.view().size() <= 2) {
@@ -413,7 +414,8 @@ public final class Joiner {
 
     public void close() {
         retainedRestart.refuseForce(
-                "the node begins to join anew; see its status, and force it again if that is still necessary");
+                "the node is restarting its join; check its status, and force the group again if that is still"
+                        + " necessary");
         StateReceiver coming = receiver;
         receiver = null;
         if (coming != null) {

@@ -68,7 +68,7 @@ final class RetainedStateRestart {
     void restore() {
         restoring = true;
 
-        context.explain("restoring the state that this node had before it began to join again, to continue with it");
+        context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");
         models.renew();
         StateMachines machines = state.machines();
 
@@ -96,14 +96,14 @@ final class RetainedStateRestart {
         String transport = head.stack().transport();
         if (!transport.equals(state.mainPath().transport) && redirect.isPossible(transport)) {
             search.pause(context.now());
-            redirect.to(transport, "the retained state is of a group on transport '" + transport + "'");
+            redirect.to(transport, "the retained state belongs to a group on transport '" + transport + "'");
             return;
         }
         Optional<String> refusal =
                 forced.filter(request -> !request.protocol().equals(head.stack().protocol()))
                                 .isPresent()
                         ? Optional.of("its group runs on protocol '"
-                                + head.stack().protocol() + "': force that, and change it afterwards")
+                                + head.stack().protocol() + "': force that protocol, and change it afterwards")
                         : state.adopt(head).or(state::otherTransport);
         if (refusal.isPresent()) {
             String why = "this node can't continue with the state that it has retained: " + refusal.get();
@@ -142,7 +142,7 @@ final class RetainedStateRestart {
         if (state.retained().rank() == 0 || restoring) {
             return false;
         }
-        refuseForce("another one was requested since");
+        refuseForce("superseded by a later request");
         forced = Optional.of(new ForceRequest(wanted.protocol(), how, search.rounds() + 1, outcome));
         search.beginSoon(context.now());
         return true;
@@ -161,7 +161,7 @@ final class RetainedStateRestart {
             refuseForce(better.get());
             search.pause(context.now());
         } else if (state.retained().rank() == 0) {
-            refuseForce("this node has retained no state any more");
+            refuseForce("this node no longer has retained state");
         } else {
             restore();
         }

@@ -136,7 +136,7 @@ public final class Sponsor implements MembershipListener {
             return joiner.recovering(request);
         }
         if (crashReports.isReading()) {
-            return respond(Verdict.WAIT, "this node reads with whom it was in the group");
+            return respond(Verdict.WAIT, "this node is reading its last view of the group");
         }
         if (context.phase() != Phase.MEMBER) {
             return joiner.notInGroup(request);
@@ -146,10 +146,11 @@ public final class Sponsor implements MembershipListener {
         if (view.contains(id) && recovery.isServing()) {
             return respond(
                     Verdict.WAIT,
-                    "the group was recovered, and continues with this node in it as soon as it has seen that");
+                    "the group was recovered with this node as a member, and continues as soon as the node has"
+                            + " noticed");
         }
         if (view.contains(id)) {
-            return renew("this incarnation was admitted already and missed it", id);
+            return renew("this incarnation was already admitted, but missed its admission", id);
         }
         Optional<String> clash = admission.refusal(request, view);
         if (clash.isPresent()) {
@@ -160,7 +161,7 @@ public final class Sponsor implements MembershipListener {
             return renew("the group knows a later incarnation of this node, whose clock was set back", earlier.get());
         }
         if (earlier.isPresent()) {
-            return respond(Verdict.WAIT, "the group has yet to remove an earlier incarnation of '" + id.name() + "'");
+            return respond(Verdict.WAIT, "the group has not yet removed an earlier incarnation of '" + id.name() + "'");
         }
         return acceptOrDelay(id, nowNanos);
     }
@@ -175,7 +176,7 @@ public final class Sponsor implements MembershipListener {
             return respond(Verdict.WAIT, failure);
         }
         if (!transfers.containsKey(id) && transfers.size() >= TRANSFER_LIMIT) {
-            return respond(Verdict.WAIT, context.self() + " serves " + TRANSFER_LIMIT + " joiners already");
+            return respond(Verdict.WAIT, context.self() + " is already serving " + TRANSFER_LIMIT + " joiners");
         }
         // They may still have the group's state. The joiner has to know them if all others end.
         List<String> missing = state.missing().names().stream()
@@ -340,7 +341,7 @@ public final class Sponsor implements MembershipListener {
      * @param why it could not; empty if it could
      */
     private void wroteState(String why) {
-        failure = why.isEmpty() ? "" : context.self().name() + " can't give the group's state to joiners: " + why;
+        failure = why.isEmpty() ? "" : context.self().name() + " can't send the group's state to joiners: " + why;
         failureEndNanos = context.now() + FAILURE_NANOS;
         context.statusChanged();
     }

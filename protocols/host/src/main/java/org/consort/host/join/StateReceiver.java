@@ -123,7 +123,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
                     new ChunkReceiver.Sizes(
                             snapshotBytes, context.settings().bounds().transferWindowBytes()));
         } else if (number != transfer && !restoring) {
-            joiner.restart("the sponsor began another transfer", saidReady);
+            joiner.restart("the sponsor started another transfer", saidReady);
         }
     }
 
@@ -132,7 +132,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         long number = in.getLong();
         in.atEnd();
         if (number == transfer && !restoring) {
-            joiner.restart(sponsor + " has given up this node's transfer", saidReady);
+            joiner.restart(sponsor + " has aborted the state transfer to this node", saidReady);
         }
     }
 
@@ -267,7 +267,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
         if (!early.add(frame, slab, offset, length)) {
             context.counters().add(Count.FRAMES_EARLY_LOST);
-            joiner.restart("more than " + EARLY_LIMIT_BYTES + " bytes came from members before the view did", true);
+            joiner.restart("more than " + EARLY_LIMIT_BYTES + " bytes arrived from members before the view", true);
         }
     }
 
@@ -276,7 +276,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         Peer peer = peers.find(sponsor);
         boolean gone = peer == null || peer.isGone() || nowNanos - heardNanos > silenceLimitNanos;
         if (gone && !restoring) {
-            joiner.restart(sponsor + ", which let this node in, is gone or silent", saidReady);
+            joiner.restart(sponsor + ", this node's sponsor, is gone or silent", saidReady);
             return;
         }
         peers.lease(sponsor, "", nowNanos + silenceLimitNanos);
@@ -311,8 +311,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             joiner.stalled(sponsor, saidReady);
         } else if (!reportedStall && nowNanos - progressNanos > REPORT_FACTOR * silenceLimitNanos) {
             reportedStall = true;
-            String why = "the state transfer from " + sponsor + " makes no progress after " + received
-                    + " bytes: a snapshot there, or a disk, is slow or hangs. The transfer restarts after "
+            String why = "the state transfer from " + sponsor + " has stalled after " + received
+                    + " bytes: the sponsor's snapshot, or a disk, is slow or hung. The transfer restarts after "
                     + limitNanos / 1_000_000_000 + " s without progress";
             LOG.warn("CONSORT-H505 group={} {}", context.name(), why);
             context.explain(why);
@@ -350,7 +350,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         } else if (joiner.requestAdmission()) {
             saidReady = true;
 
-            context.explain("caught up and linked; waiting for the view with this node in it");
+            context.explain("caught up and connected; waiting for a view that includes this node");
             sender.send(sponsor, FrameKind.READY, new ByteWriter().putLong(transfer), nowNanos);
         }
     }

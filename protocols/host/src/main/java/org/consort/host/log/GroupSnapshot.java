@@ -166,9 +166,9 @@ public final class GroupSnapshot {
      * to do.
      */
     public static void failOutOfMemory(MemberContext context) {
-        String why = "the group's state needs more memory than this JVM may take ("
+        String why = "the group's state needs more memory than this JVM's maximum heap ("
                 + (Runtime.getRuntime().maxMemory() >> 20)
-                + " MiB): give it more with -Xmx, as much as the other members have, and start the node again";
+                + " MiB): raise -Xmx to what the other members have, and start the node again";
         LOG.error("CONSORT-H110 group={} member={} {}", context.name(), context.self(), why);
         context.execute(() -> context.finish(End.FAILED, why));
     }
@@ -181,7 +181,7 @@ public final class GroupSnapshot {
             StreamFraming.skip(headPart);
             return readHead(ByteReader.of(bytes), in, new ArrayList<>());
         } catch (MalformedException e) {
-            throw new IOException("the snapshot makes no sense: " + e.getMessage(), e);
+            throw new IOException("the snapshot is malformed: " + e.getMessage(), e);
         }
     }
 
@@ -197,21 +197,22 @@ public final class GroupSnapshot {
                 StateMachines.Model model = models.all().stream()
                         .filter(candidate -> candidate.name().equals(name))
                         .findFirst()
-                        .orElseThrow(() -> new IOException("the group carries '" + name + "', which is not here"));
+                        .orElseThrow(() ->
+                                new IOException("the group has model '" + name + "', which this node does not have"));
                 InputStream part = StreamFraming.from(in);
                 model.machine().restore(part);
                 StreamFraming.skip(part);
             }
             return head;
         } catch (MalformedException e) {
-            throw new IOException("the snapshot makes no sense: " + e.getMessage(), e);
+            throw new IOException("the snapshot is malformed: " + e.getMessage(), e);
         }
     }
 
     private static Head readHead(ByteReader head, InputStream in, List<String> names) throws IOException {
         int version = head.getByte();
         if (version != VERSION) {
-            throw new IOException("a snapshot of version " + version + "; this node reads " + VERSION);
+            throw new IOException("a snapshot of version " + version + "; this node reads version " + VERSION);
         }
         long epoch = head.getLong();
         long lastIndex = head.getLong();
@@ -229,7 +230,7 @@ public final class GroupSnapshot {
             byte[] bytes = part.readNBytes(received);
             StreamFraming.skip(part);
             if (bytes.length != received || whole < received) {
-                throw new IOException("an unfinished message of " + received + " bytes is cut short");
+                throw new IOException("an unfinished message of " + received + " bytes is truncated");
             }
             partials.add(new Partial(ordinal, whole, received, bytes));
         }

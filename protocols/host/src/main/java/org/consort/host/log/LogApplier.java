@@ -131,7 +131,7 @@ public final class LogApplier {
 
     /** The same view, with its members at other addresses. */
     public void moved(View same) {
-        InvariantViolation.check(same.number() == number(), "view %d in the place of %d", same.number(), number());
+        InvariantViolation.check(same.number() == number(), "view %d instead of %d", same.number(), number());
         view = Optional.of(same);
     }
 
@@ -195,7 +195,7 @@ public final class LogApplier {
         try {
             applyEntries(block, firstIndex, known, delivery);
         } catch (Exception | Error e) {
-            callbacks.execute(() -> delivery.unknown("this member failed while it applied the entry: " + e));
+            callbacks.execute(() -> delivery.unknown("this member failed while applying the entry: " + e));
             throw e;
         }
         entry.clear();
@@ -291,7 +291,7 @@ public final class LogApplier {
                 model.machine().receive(shown);
             }
         } catch (RuntimeException e) {
-            throw new IllegalStateException("model '" + model.name() + "' has thrown " + e, e);
+            throw new IllegalStateException("model '" + model.name() + "' threw " + e, e);
         }
     }
 

@@ -69,7 +69,7 @@ public final class LogEntry implements Entry {
     public Slab slab() {
         Slab shown = slab;
         if (shown == null) {
-            throw new IllegalStateException("an entry is borrowed for the call; this call is over");
+            throw new IllegalStateException("an entry is valid only during the callback, which has returned");
         }
         return shown;
     }
@@ -92,7 +92,7 @@ public final class LogEntry implements Entry {
     private Member origin() {
         Member shown = origin;
         if (shown == null) {
-            throw new IllegalStateException("an entry is borrowed for the call; this call is over");
+            throw new IllegalStateException("an entry is valid only during the callback, which has returned");
         }
         return shown;
     }

@@ -52,7 +52,7 @@ final class DutyCycle {
         }
         InvariantViolation.check(
                 context.executor().isCurrent(),
-                "a duty cycle on another thread than the member's, in epoch %d, at %d ns",
+                "a duty cycle ran outside the member's thread, in epoch %d, at %d ns",
                 context.status().epoch(),
                 tickedNanos);
         inCycle = true;

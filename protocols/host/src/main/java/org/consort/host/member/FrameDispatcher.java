@@ -87,7 +87,7 @@ final class FrameDispatcher {
             handler.accept(new Received(
                     from, path, new ByteReader(slab, body, length - FrameKind.HEADER), slab, context.now()));
         } else if (peer != null) {
-            throw new MalformedException("frames of kind " + kind + " are not known");
+            throw new MalformedException("frame kind " + kind + " is unknown");
         }
     }
 

@@ -43,7 +43,7 @@ final class GracefulLeave {
         LOG.info("group={} member={} leaves", context.name(), context.self());
         submissions.refuse(Reason.NOT_A_MEMBER, "this node is leaving the group");
         if (context.phase() == Phase.JOINING) {
-            context.finish(End.LEFT, "left before it had joined");
+            context.finish(End.LEFT, "left before joining");
         } else {
             tick(now);
         }
@@ -59,7 +59,8 @@ final class GracefulLeave {
             if (state.view().size() == 1) {
                 if (state.hasLastCopy()) {
                     LOG.warn(
-                            "CONSORT-H709 group={} ends with this node, which had the only copy of its state, in memory",
+                            "CONSORT-H709 group={} ends with this node, which had the only copy of its state,"
+                                    + " in memory",
                             context.name());
                 }
                 context.finish(End.LEFT, "left as the last member");

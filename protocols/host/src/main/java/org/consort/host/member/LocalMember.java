@@ -435,7 +435,7 @@ public final class LocalMember {
             state.machines().stop();
             modelUpdates.close();
         } catch (Exception | Error e) {
-            LOG.error("CONSORT-H105 group={} member={} a model can't stop", context.name(), context.self(), e);
+            LOG.error("CONSORT-H105 group={} member={} a model failed to stop", context.name(), context.self(), e);
         } finally {
             owner.ended(end, why, addresses, now);
             context.over().complete(null);

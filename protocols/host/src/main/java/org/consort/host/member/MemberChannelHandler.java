@@ -79,9 +79,12 @@ public final class MemberChannelHandler implements ChannelHandler {
             begun.start();
         } catch (Exception | Error e) {
             LOG.error(
-                    "CONSORT-H106 group={} member={} can't begin", host.asked().name(), self, e);
+                    "CONSORT-H106 group={} member={} failed to start",
+                    host.asked().name(),
+                    self,
+                    e);
             channel.close();
-            owner.ended(End.FAILED, "can't begin: " + e, List.of(), 0);
+            owner.ended(End.FAILED, "failed to start: " + e, List.of(), 0);
         }
     }
 
@@ -200,7 +203,7 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     private static void failed(LocalMember to, String what, Throwable e) {
         LOG.error(
-                "CONSORT-H104 group={} member={} fails at {}",
+                "CONSORT-H104 group={} member={} failed to handle {}",
                 to.context().name(),
                 to.context().self(),
                 what,
@@ -209,7 +212,7 @@ public final class MemberChannelHandler implements ChannelHandler {
             to.context().finish(End.FAILED, what + " could not be handled: " + e);
         } catch (Exception | Error second) {
             LOG.error(
-                    "CONSORT-H107 group={} member={} could not even end in good order",
+                    "CONSORT-H107 group={} member={} failed to shut down cleanly",
                     to.context().name(),
                     to.context().self(),
                     second);

@@ -168,7 +168,7 @@ public final class CrashReports implements MembershipListener {
     private void restoreLastView(LastView last) {
         MemberId before = last.report().member();
         LOG.info(
-                "group={} member={} was={} view={} others={}",
+                "group={} member={} previous={} view={} others={}",
                 context.name(),
                 context.self(),
                 before,
@@ -233,12 +233,12 @@ public final class CrashReports implements MembershipListener {
         boolean isOwn = from.equals(report.member()) || from.succeeds(report.member());
         if (!isOwn && (sender == null || !sender.member)) {
             throw new MalformedException(
-                    "a crash report of " + report.member() + " from " + from + ", which is no member");
+                    "a crash report of " + report.member() + " from " + from + ", which is not a member");
         }
         Peer reported = peers.find(report.member());
         if (from.succeeds(report.member()) && reported != null && (sender == null || reported.isAliveBeside(sender))) {
             LOG.debug(
-                    "group={} {} reports that {} crashed, which is alive at {}",
+                    "group={} {} reports that {} crashed, but it is alive at {}",
                     context.name(),
                     from,
                     reported.id,
@@ -254,7 +254,7 @@ public final class CrashReports implements MembershipListener {
         CrashReport report = CrashReport.read(in);
         in.atEnd();
         if (!report.member().equals(dead)) {
-            throw new MalformedException("a crash report of " + report.member() + " in the name of " + dead);
+            throw new MalformedException("a crash report of " + report.member() + " on behalf of " + dead);
         }
         accept(report, nowNanos);
     }
@@ -492,7 +492,7 @@ public final class CrashReports implements MembershipListener {
             return true;
         } catch (IOException e) {
             if (!unstored) {
-                warn("the last view can't be kept in " + disk.where() + ": " + e);
+                warn("the last view can't be saved in " + disk.where() + ": " + e);
             }
             unstored = true;
         }
@@ -504,8 +504,8 @@ public final class CrashReports implements MembershipListener {
             return true;
         } catch (IOException e) {
             LOG.warn(
-                    "CONSORT-H412 group={} can't change the file of the last view in {}: {}. Until that works, this member takes part in no view change"
-                            + " that leaves out a silent member",
+                    "CONSORT-H412 group={} can't update the last-view file in {}: {}. Until it can, this"
+                            + " member does not take part in view changes that exclude a silent member",
                     context.name(),
                     disk.where(),
                     e.toString());
@@ -623,7 +623,7 @@ public final class CrashReports implements MembershipListener {
                     file.close();
                 }
             } catch (IOException e) {
-                LOG.debug("group={} the file of the last view can't be closed", context.name(), e);
+                LOG.debug("group={} the last-view file can't be closed", context.name(), e);
             }
         });
     }

@@ -124,13 +124,13 @@ public final class Membership {
         };
         if (isForced) {
             LOG.warn(
-                    "CONSORT-H302 group={} member={} FORCED to continue with the state that this node had retained: line={} epoch={} index={} was={}"
-                            + " stack=\"{}\"",
+                    "CONSORT-H302 group={} member={} FORCED to continue with the state that this node had"
+                            + " retained: line={} epoch={} index={} previous={} stack=\"{}\"",
                     facts);
         } else {
             LOG.warn(
-                    "CONSORT-H304 group={} member={} no node is in the group any more, so it continues with the state that this node had retained:"
-                            + " line={} epoch={} index={} was={} stack=\"{}\"",
+                    "CONSORT-H304 group={} member={} no node is in the group any more, so it continues with"
+                            + " the state that this node had retained: line={} epoch={} index={} previous={} stack=\"{}\"",
                     facts);
         }
         state.applier().install(view);
@@ -161,7 +161,7 @@ public final class Membership {
         state.applier().install(view);
         List<String> lost = peers.enter(view, context.now());
         LOG.info(
-                "group={} view={} index={} members={} was={}",
+                "group={} view={} index={} members={} previous={}",
                 context.name(),
                 view.number(),
                 view.index(),

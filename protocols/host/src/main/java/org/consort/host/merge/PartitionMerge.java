@@ -199,8 +199,8 @@ public final class PartitionMerge implements MembershipListener {
     /** A node does not let this one in. If this member is blocked, that may be why. */
     public void denied(String address, String why, long nowNanos) {
         deniedUntilNanos = nowNanos + 2 * PROBE_FACTOR * suspicionNanos;
-        denial = "the node at " + address + " denies this one (" + why
-                + "): have the same 'security' and secrets here as there, and restart this node";
+        denial = "the node at " + address + " denies access to this node (" + why
+                + "): give this node the same 'security' setting and secrets as that node, and restart this node";
         context.statusChanged();
     }
 
@@ -223,14 +223,16 @@ public final class PartitionMerge implements MembershipListener {
 
     private void warnOfOtherGroup(Peer from, Heartbeat theirs) {
         metNanos = context.now();
-        warn(
-                "another group of this name runs, with " + from.id.name()
-                        + ": neither yields, since both have entries of their own or logs on disk (CONSORT-H209 in the log says what to do)");
+        warn("another group with this name is running, with " + from.id.name()
+                + ": neither yields, because both have their own entries or logs on disk (CONSORT-H209"
+                + " in the log says what to do)");
         if (warnedOf.size() < GROUP_LIMIT && warnedOf.add(theirs.history().origin())) {
             LOG.warn(
-                    "CONSORT-H209 group={} line={} another group of this name runs, with {}, line {}: both were founded separately, and have"
-                            + " acknowledged entries or logs on disk, so neither yields. Decide which one to keep; save what only the other one has, stop its nodes, move"
-                            + " their log-GROUP directories away if there are any, and start them again with the seeds of the one to keep",
+                    "CONSORT-H209 group={} line={} another group with this name is running, with {}, line {}:"
+                            + " the two were founded separately, and both have acknowledged entries or logs on disk, so"
+                            + " neither yields. Decide which one to keep. Then save the data that only the other one"
+                            + " has, stop its nodes, move their log-GROUP directories away if there are any, and start"
+                            + " them again with the seeds of the group that you keep",
                     context.name(),
                     Long.toHexString(state.view().line()),
                     from.id,
@@ -276,7 +278,7 @@ public final class PartitionMerge implements MembershipListener {
             context.finish(
                     isSure ? End.EXCLUDED : End.DIVERGED,
                     "view " + theirs.number()
-                            + " of the group was formed without this member, which was taken for dead");
+                            + " of the group was formed without this member, which was presumed dead");
             return;
         }
         // An excluded member can't continue anyway.
@@ -294,7 +296,8 @@ public final class PartitionMerge implements MembershipListener {
             }
             context.finish(
                     End.DIVERGED,
-                    "another part of the group, with " + from.id + ", prevails; this member yields to it and rejoins");
+                    "another part of the group, with " + from.id
+                            + ", takes precedence; this member yields to it and rejoins");
         }
     }
 
@@ -373,7 +376,7 @@ public final class PartitionMerge implements MembershipListener {
         }
         if (nowNanos - state.excludedNanos() > context.settings().timing().suspicionNanos()) {
             state.stalled(state.excluded().get()
-                    + ", and this member keeps its state until it has found one that has the group's");
+                    + ", and this member retains its state until it finds a member that has the group's state");
         }
     }
 

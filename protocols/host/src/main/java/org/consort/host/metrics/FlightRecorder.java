@@ -88,6 +88,6 @@ public final class FlightRecorder {
     }
 
     static void lost(LinkageError why) {
-        LOG.warn("CONSORT-H109 an event is missing in the recording of Java Flight Recorder: {}", why.toString());
+        LOG.warn("CONSORT-H109 an event could not be written to Java Flight Recorder: {}", why.toString());
     }
 }

@@ -10,7 +10,7 @@ import jdk.jfr.StackTrace;
 /** The event {@code consort.GroupBlocked}: lasts for as long as the group is blocked. */
 @Name("consort.GroupBlocked")
 @Label("Group Blocked")
-@Description("The group could not go on")
+@Description("The group could not order messages")
 @Category("Consort")
 @StackTrace(false)
 final class GroupBlockedEvent extends Event {

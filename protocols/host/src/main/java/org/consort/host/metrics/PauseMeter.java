@@ -87,7 +87,7 @@ public final class PauseMeter {
 
     private void log(Change change, String pause) {
         LOG.info(
-                "group={} epoch={} index={} stack=\"{}\" was=\"{}\" pause={}",
+                "group={} epoch={} index={} stack=\"{}\" previous=\"{}\" pause={}",
                 group,
                 change.epoch(),
                 change.index(),

@@ -11,7 +11,7 @@ import jdk.jfr.Timespan;
 /** The event {@code consort.StackChanged}. */
 @Name("consort.StackChanged")
 @Label("Stack Changed")
-@Description("The group went on with another protocol, transport or security level")
+@Description("The group changed its protocol, transport or security level")
 @Category("Consort")
 @StackTrace(false)
 final class StackChangedEvent extends Event {
@@ -26,7 +26,7 @@ final class StackChangedEvent extends Event {
     String stack = "";
 
     @Label("Pause")
-    @Description("For how long nothing was delivered here")
+    @Description("How long delivery paused on this member")
     @Timespan(Timespan.MICROSECONDS)
     long pause;
 

@@ -11,7 +11,7 @@ import org.consort.MemberId;
 /** The event {@code consort.Suspicion}. */
 @Name("consort.Suspicion")
 @Label("Suspicion")
-@Description("This member takes another for gone, or does not any more")
+@Description("This member started or stopped suspecting another member")
 @Category("Consort")
 @StackTrace(false)
 final class SuspicionEvent extends Event {

@@ -104,7 +104,7 @@ public final class ModelProxy implements InvocationHandler {
                     each.present = Optional.of((Registration) call(next, each.method, each.arguments));
                 } catch (Throwable e) {
                     LOG.error(
-                            "CONSORT-H601 model={} its new version does not take {} of the old one",
+                            "CONSORT-H601 model={} its new version rejects a registration from the old version: {}",
                             name,
                             each.method,
                             e);

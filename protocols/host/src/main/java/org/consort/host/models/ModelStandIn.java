@@ -62,7 +62,7 @@ public final class ModelStandIn implements StateMachine {
     @Override
     public ByteBuffer apply(Entry entry) {
         long index = entry.index();
-        InvariantViolation.check(!entry.isLocal(), "own entry %d of %d comes late", index, index);
+        InvariantViolation.check(!entry.isLocal(), "this member's entry %d of %d arrived late", index, index);
         LogEntry copy = copy(entry, false);
         keep(entry.length(), machine -> machine.apply(copy));
         return NOTHING;
@@ -101,11 +101,11 @@ public final class ModelStandIn implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        throw new IllegalStateException("the state of a model that is being replaced can't be given");
+        throw new IllegalStateException("a model that is being replaced can't take a snapshot");
     }
 
     @Override
     public void restore(java.io.InputStream in) {
-        throw new IllegalStateException("a model that is being replaced can't take over a state");
+        throw new IllegalStateException("a model that is being replaced can't restore a snapshot");
     }
 }

@@ -19,8 +19,9 @@ public enum MissingProtocol implements ProtocolFactory {
 
     @Override
     public void validate(Settings settings, View view) {
-        throw new IllegalArgumentException("the configured protocol is not installed on this node: install it, or name "
-                + "another in the group's 'protocol'");
+        throw new IllegalArgumentException(
+                "the configured protocol is not installed on this node: install it, or set the group's 'protocol' to"
+                        + " another one");
     }
 
     @Override

@@ -61,7 +61,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
 
         @Override
         public void submit(Block block) {
-            throw new IllegalStateException("a protocol that is being replaced takes no blocks");
+            throw new IllegalStateException("a protocol that is being replaced accepts no blocks");
         }
 
         @Override

@@ -39,8 +39,8 @@ public final class StaticModuleRegistry implements ModuleRegistry {
         TransportFactory factory = factories.get(type);
         if (factory == null) {
             throw new IllegalArgumentException("node " + node.name() + ": there is no transport '" + type
-                    + "'; installed are " + factories.keySet()
-                    + (type.equals(name) ? "; one of another name needs the setting 'type'" : ""));
+                    + "'; the installed transports are " + factories.keySet()
+                    + (type.equals(name) ? "; a transport with a custom name needs the setting 'type'" : ""));
         }
         return factory;
     }

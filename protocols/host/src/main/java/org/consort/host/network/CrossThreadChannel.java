@@ -73,7 +73,7 @@ public final class CrossThreadChannel implements Channel {
             }
             calls.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("a transport was closed under one of its channels", e);
+            LOG.debug("a transport was closed while one of its channels was open", e);
         }
     }
 

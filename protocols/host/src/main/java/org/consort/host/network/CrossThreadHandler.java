@@ -175,7 +175,7 @@ public final class CrossThreadHandler implements ChannelHandler {
             overrun = true;
             to.execute(() -> {
                 throw new IllegalStateException("more than " + HANDED_LIMIT_BYTES
-                        + " bytes came over a second transport before the group's thread took them");
+                        + " bytes arrived over a second transport before the group's thread could process them");
             });
         }
     }

@@ -98,7 +98,7 @@ public final class Backpressure {
         } else if (nowNanos - progressNanos > stallNanos) {
             context.finish(
                     End.FAILED,
-                    "a callback of the application has made no progress for "
+                    "an application callback has made no progress for "
                             + stallNanos / 1_000_000 + " ms with " + callbacks.queuedBytes()
                             + " bytes waiting, and this member must not block the group any longer; see callback.stall.ms");
         }
@@ -120,7 +120,7 @@ public final class Backpressure {
             submissions.refuse(
                     Reason.BUSY,
                     "this node lags behind the group: " + callbacks.queuedBytes()
-                            + " bytes wait for its callbacks, and "
+                            + " bytes are waiting for its callbacks, and "
                             + divergence.queuedBytes()
                             + " for its disk; try again when it has caught up");
         } else if (context.isStaying()) {

@@ -90,7 +90,7 @@ public final class LinearizableReads implements MembershipListener {
             if (!open) {
                 refused = refusal;
             } else if (taken == LIMIT) {
-                refused = new Outcome.NotExecuted<>(Reason.BUSY, LIMIT + " reads wait already; try again later");
+                refused = new Outcome.NotExecuted<>(Reason.BUSY, LIMIT + " reads are already waiting; try again later");
             } else {
                 taken++;
                 wake = fresh.isEmpty();

@@ -67,7 +67,7 @@ public final class OrderingWatchdog {
         }
         warning = found;
         if (found.isEmpty()) {
-            LOG.info("group={} orders again", context.name());
+            LOG.info("group={} ordering has resumed", context.name());
         } else {
             LOG.warn("CONSORT-H306 group={} {}", context.name(), found);
             stopped.accept(found);
@@ -81,9 +81,9 @@ public final class OrderingWatchdog {
             return behind;
         }
         return "nothing was ordered for " + LIMIT_NANOS / 1_000_000_000L
-                + " s although submissions wait, so protocol '"
+                + " s although submissions are waiting, so protocol '"
                 + state.namedStack().protocol()
-                + "' may have failed. If this lasts, start it anew, or another one, with: "
+                + "' may have failed. If this persists, restart the protocol or switch to another one with: "
                 + state.forceCommand();
     }
 
@@ -102,8 +102,10 @@ public final class OrderingWatchdog {
         behindSinceNanos = Math.min(behindSinceNanos, nowNanos);
         return nowNanos - behindSinceNanos <= context.settings().timing().suspicionNanos()
                 ? ""
-                : names.stream().collect(Collectors.joining(", ", "nothing was ordered since the stack changed: ", ""))
-                        + " can't end the previous epoch; see there why";
+                : names.stream()
+                                .collect(Collectors.joining(
+                                        ", ", "nothing has been ordered since the stack changed: ", ""))
+                        + " can't end the previous epoch; look there for the reason";
     }
 
     /** Whether submissions have waited for long, and nothing was ordered. Members that wait for slow callbacks or for a new view do not count. */

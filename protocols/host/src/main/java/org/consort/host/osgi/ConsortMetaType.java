@@ -43,7 +43,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
             "authenticated", "Authenticated",
             "encrypted", "Encrypted",
             "majority", "Majority of the last view",
-            "last-survivor", "Last survivor: whoever is left",
+            "last-survivor", "Last survivor: any remaining members",
             "static", "Static: majority of a configured set");
 
     private final BundleContext bundles;
@@ -79,21 +79,24 @@ public final class ConsortMetaType implements MetaTypeProvider {
         return new ObjectClassForm(
                 NODE,
                 "Consort node",
-                "This container as a member of groups. A change makes it leave its groups and join them again.",
+                "This container's identity in its groups. After a change, it leaves its groups and rejoins them.",
                 List.of(AttributeForm.text(
-                        "name", "Name", "Unique among the nodes that meet; letters, digits, '.', '_', '-'")),
+                        "name", "Name", "Must be unique among the nodes of a group; letters, digits, '.', '_', '-'")),
                 List.of(AttributeForm.list(
                         "properties",
                         "Properties",
-                        "What this node says of itself in every view, as key=value; predicates choose by them")));
+                        "Properties that this node publishes in every view, as key=value; predicates select"
+                                + " members by them")));
     }
 
     private ObjectClassForm group() {
         return new ObjectClassForm(
                 GROUP,
                 "Consort group",
-                "Protocol, transport and security are the group's: a change is proposed to all members while the group runs, and shown by all when it has come about."
-                        + " Everything else is this node's: a change makes it join anew, and lasts only if it stands in the group's file in etc/, too.",
+                "Protocol, transport and security apply to the whole group: a change is proposed to all"
+                        + " members while the group runs, and all of them show it once it has taken effect. All other"
+                        + " settings apply to this node: a change makes it rejoin, and persists only if it is also made"
+                        + " in the group's file in etc/.",
                 List.of(
                         AttributeForm.text("name", "Name", "Name of the group; letters, digits, '.', '_', '-'"),
                         // Has the web console list groups by their names; it doesn't show this as a field.
@@ -101,31 +104,32 @@ public final class ConsortMetaType implements MetaTypeProvider {
                         AttributeForm.choice(
                                 "protocol",
                                 "Protocol",
-                                "How members agree on one order. Ring: what each says crosses each link once, for the most throughput."
-                                        + " Quorum: a majority is enough, so slow members hold nobody up",
+                                "How members agree on one order. Ring: each message crosses each link once,"
+                                        + " for the highest throughput. Quorum: a majority is enough, so slow members do"
+                                        + " not delay the others",
                                 choices("protocol", "ring", installed(ProtocolFactory.class, "consort.protocol"))),
                         AttributeForm.choice(
                                 "transport",
                                 "Transport",
-                                "How frames travel: a transport that is open at every member",
+                                "The transport that sends frames. It must be open on every member",
                                 choices("transport", "tcp", installed(Transport.class, "consort.transport.name"))),
                         AttributeForm.choice(
                                 "security",
                                 "Security",
-                                "What protects the group's links. All but 'None' take a secret at every member: docs/security-levels.md",
+                                "How the group's links are protected. All levels except 'None' need a secret"
+                                        + " on every member: see docs/security-levels.md",
                                 choices("security", "none", Stream.of("authenticated", "encrypted"))),
                         AttributeForm.choice(
                                 "policy",
                                 "Policy",
-                                "Who may form the next view; what the founder of the group says counts",
+                                "Which members may form the next view. The founder's setting applies",
                                 choices("policy", "majority", Stream.of("last-survivor", "static")))),
                 List.of(
                         AttributeForm.list(
-                                "seeds", "Seeds", "Addresses to ask for the group; the first founds it if nobody has"),
-                        AttributeForm.list(
-                                "abstractions",
-                                "Models",
-                                "Names of the models to carry; none for all that are there")));
+                                "seeds",
+                                "Seeds",
+                                "Where to look for the group. The first seed founds it if it does not exist"),
+                        AttributeForm.list("abstractions", "Models", "Models of the group; empty for all installed")));
     }
 
     /** The default first, then what is installed, then what else groups are configured with. */
@@ -162,7 +166,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
                             .map(value -> ((String) value).trim())
                             .filter(value -> !value.isEmpty());
         } catch (IOException | InvalidSyntaxException e) {
-            throw new IllegalStateException("the configurations of groups can't be read: " + e.getMessage(), e);
+            throw new IllegalStateException("the group configurations can't be read: " + e.getMessage(), e);
         }
     }
 }

@@ -109,7 +109,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
                 postponed = true;
                 return;
             }
-            LOG.info("group={} is joined again with what is configured now", next.name());
+            LOG.info("group={} is joined again with the current configuration", next.name());
             leave();
         }
         came();
@@ -128,9 +128,10 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private boolean hasLastCopy() {
         Optional<Group> last = joined().filter(ConsortNode::hasLastCopy);
         last.ifPresent(group -> LOG.warn(
-                "CONSORT-H708 group={} stays with its previous configuration: it would have to leave the group and join it again, and it has state of the group"
-                        + " that no member in reach may have. The new configuration is used as soon as another member, or this one, has joined. To use it now,"
-                        + " and lose that state, restart the container",
+                "CONSORT-H708 group={} keeps its previous configuration: this node would have to leave and"
+                        + " rejoin the group, but it has state that possibly no reachable member has. The new"
+                        + " configuration is applied as soon as another member, or this one, has joined. To apply it"
+                        + " now, and lose that state, restart the container",
                 group.name()));
         return last.isPresent();
     }
@@ -234,7 +235,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private void rejoin(Group one) {
         if (joined().filter(present -> present == one).isPresent()) {
             LOG.info(
-                    "group={} leaves, to join again with another version of a module or another configuration",
+                    "group={} leaves, to rejoin with a new module version or configuration",
                     settings().name());
             leave();
             came();
@@ -283,7 +284,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
         try {
             registration.unregister();
         } catch (IllegalStateException e) {
-            LOG.debug("the container had unregistered a service already", e);
+            LOG.debug("the container had already unregistered a service", e);
         }
     }
 
@@ -315,7 +316,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("CONSORT-H703 group={} did not leave in good order", group.name(), e);
+            LOG.warn("CONSORT-H703 group={} did not leave cleanly", group.name(), e);
             // The group can't be joined again before that.
             var unused = left.thenRun(() -> rejoining(this::came));
         }

@@ -48,8 +48,8 @@ final class ServiceModuleRegistry implements ModuleRegistry {
             Transport first = transports.putIfAbsent(name, transport);
             if (first != null) {
                 LOG.error(
-                        "CONSORT-H704 transport={} there are two of this name, at {} and {}: the second is not used; give it another"
-                                + " 'name'",
+                        "CONSORT-H704 transport={} two transports have this name, at {} and {}: the second is"
+                                + " not used; give it another 'name'",
                         name,
                         first.address(),
                         transport.address());
@@ -95,8 +95,8 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     public synchronized Transport transport(String name) {
         Transport transport = transports.get(name);
         if (transport == null) {
-            throw new IllegalArgumentException("there is no transport '" + name + "'; there are " + transports.keySet()
-                    + ": configure one with that 'name' under org.consort.transport.TYPE");
+            throw new IllegalArgumentException("there is no transport '" + name + "'; the available transports are "
+                    + transports.keySet() + ": configure one with that 'name' under org.consort.transport.TYPE");
         }
         return transport;
     }

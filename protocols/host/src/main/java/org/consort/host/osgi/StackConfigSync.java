@@ -114,7 +114,7 @@ final class StackConfigSync {
     }
 
     private void propose(Group in, ProtocolStack wanted) {
-        LOG.info("group={} configured=\"{}\" is proposed in place of \"{}\"", in.name(), wanted, in.stack());
+        LOG.info("group={} configured=\"{}\" is proposed to replace \"{}\"", in.name(), wanted, in.stack());
         open = true;
         var unused = Outcome.of(in.changeStack(wanted)).thenAccept(outcome -> concluded(in, wanted, outcome));
     }
@@ -134,7 +134,7 @@ final class StackConfigSync {
     private void concluded(Group in, ProtocolStack wanted, Outcome<StackChangeResult> outcome) {
         if (outcome instanceof Outcome.Failure<?> failure) {
             LOG.warn(
-                    "CONSORT-H705 group={} configured=\"{}\" refused=\"{}\"; the configuration goes back to \"{}\"",
+                    "CONSORT-H705 group={} configured=\"{}\" refused=\"{}\"; the configuration is reset to \"{}\"",
                     in.name(),
                     wanted,
                     failure.detail(),
@@ -155,7 +155,7 @@ final class StackConfigSync {
         try {
             thread.execute(this::show);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the group is being left", e);
+            LOG.debug("this node is leaving the group", e);
         }
     }
 
@@ -175,7 +175,7 @@ final class StackConfigSync {
         }
         ProtocolStack stack = in.get().stack();
         LOG.info(
-                "group={} runs on \"{}\"; its configuration said \"{}\" and shows it now",
+                "group={} runs on \"{}\"; its configuration said \"{}\" and has been updated",
                 before.name(),
                 stack,
                 ConfiguredStack.of(before));
@@ -185,7 +185,7 @@ final class StackConfigSync {
                 configured = configured.equals(before) ? after : configured;
             }
         } catch (IOException | RuntimeException e) {
-            LOG.error("CONSORT-H706 group={} its configuration can't show \"{}\"", before.name(), stack, e);
+            LOG.error("CONSORT-H706 group={} its configuration can't be updated to \"{}\"", before.name(), stack, e);
         }
     }
 

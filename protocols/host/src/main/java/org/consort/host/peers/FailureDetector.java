@@ -154,7 +154,7 @@ public final class FailureDetector {
         excuse(silent, Math.max(silent.silentUntilNanos, nowNanos));
         if (silent.suspected) {
             silent.suspected = false;
-            listener.suspicion(silent.id, false, "the network is back, so it may be heard again soon");
+            listener.suspicion(silent.id, false, "the network is back, so it may respond again soon");
         }
     }
 
@@ -175,14 +175,14 @@ public final class FailureDetector {
             }
             if (sign.suspected) {
                 sign.suspected = false;
-                listener.suspicion(sign.id, false, "it is heard again");
+                listener.suspicion(sign.id, false, "it is responding again");
             }
             return;
         }
         if (!sign.suspected && isSilentTooLong(sign, nowNanos) && !mayBeOutage(sign, nowNanos)) {
             sign.suspected = true;
             listener.suspicion(
-                    sign.id, true, "nothing heard of it for " + silenceNanos(sign, nowNanos) / 1_000_000 + " ms");
+                    sign.id, true, "nothing received from it for " + silenceNanos(sign, nowNanos) / 1_000_000 + " ms");
         }
     }
 

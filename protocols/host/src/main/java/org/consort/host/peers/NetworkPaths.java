@@ -123,7 +123,7 @@ public final class NetworkPaths {
             return true;
         } catch (RuntimeException e) {
             opening.remove(name);
-            LOG.debug("group={} transport={} opens no channel", context.name(), name, e);
+            LOG.debug("group={} transport={} can't open a channel", context.name(), name, e);
             return false;
         }
     }
@@ -163,7 +163,12 @@ public final class NetworkPaths {
 
     /** From now on the group runs on this path. The one before stays as it is for members that have yet to move. */
     public void switchTo(NetworkPath to, View view) {
-        LOG.info("group={} transport={} was={} address={}", context.name(), to.transport, main.transport, to.address);
+        LOG.info(
+                "group={} transport={} previous={} address={}",
+                context.name(),
+                to.transport,
+                main.transport,
+                to.address);
         left.remove(to);
         left.add(main);
         main = to;

@@ -151,7 +151,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         }
         line = newest.view().line();
         models.renew();
-        context.explain("this node restores the state of its models from its log");
+        context.explain("this node is restoring the state of its models from its log");
         restoring = true;
         reader.restore(found, this::restored);
     }
@@ -163,7 +163,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         step = Step.SEEKING;
         Optional<String> missing = state.adopt(found.get(found.size() - 1).head());
         if (missing.isPresent()) {
-            context.finish(End.FAILED, "the group can't be recovered from the log of this node: " + missing.get());
+            context.finish(End.FAILED, "the group can't be recovered from this node's log: " + missing.get());
             return;
         }
         try {
@@ -173,7 +173,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         } catch (MalformedException e) {
             context.finish(
                     End.FAILED,
-                    "the records in " + storage.disk().where() + " are whole, but make no sense: " + e.getMessage()
+                    "the records in " + storage.disk().where() + " are intact, but can't be decoded: " + e.getMessage()
                             + "; were they written by another version?");
         }
     }
@@ -264,9 +264,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             return;
         }
         context.explain("this node has the group's log up to epoch " + present.epoch()
-                + " and recovers the group with the nodes that have it too: "
+                + " and is recovering the group with the other nodes that have it: "
                 + (present.stalled().isEmpty() ? "" : present.stalled() + "; ")
-                + "it founds no other group while it has this log. " + state.forceAdvice(Set.of(), Set.of()));
+                + "it does not found a new group while it has this log. " + state.forceAdvice(Set.of(), Set.of()));
     }
 
     // ---- 5. end the old epochs
@@ -439,7 +439,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         long waits = readySinceNanos.orElse(Math.min(waitsSinceNanos, nowNanos));
         waitsSinceNanos = waits;
         if (waits != Long.MAX_VALUE && nowNanos - waits >= limit) {
-            context.finish(End.RENEWED, "no member lets this node in any more; it reads its log again");
+            context.finish(End.RENEWED, "no member is admitting this node any more; it reads its log again");
         }
     }
 

@@ -62,7 +62,7 @@ final class LogReplay {
             context.execute(() -> context.finish(
                     End.FAILED,
                     "the log of this node in " + storage.disk().where() + " can't be read: " + e
-                            + "; see that the directory can be read, then start the node again"));
+                            + "; make sure that the directory is readable, then start the node again"));
         }
     }
 

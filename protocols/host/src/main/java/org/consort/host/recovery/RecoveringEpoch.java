@@ -81,7 +81,7 @@ final class RecoveringEpoch implements ProtocolContext {
     Protocol machine() {
         Protocol made = machine;
         if (made == null) {
-            throw new IllegalStateException("the machine is not made yet");
+            throw new IllegalStateException("the protocol has not been created yet");
         }
         return made;
     }

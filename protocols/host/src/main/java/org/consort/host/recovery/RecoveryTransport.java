@@ -52,7 +52,8 @@ final class RecoveryTransport {
             redirect.to(transport, why);
         } else {
             // Perhaps it is only not there yet: services start in any order.
-            context.explain(why + ", which this node does not have: configure one of that name; it waits for that");
+            context.explain(
+                    why + ", which this node does not have: configure one with that name; the node waits until then");
         }
     }
 

@@ -47,7 +47,7 @@ final class RecoveryTrigger {
             context.finish(
                     End.RENEWED,
                     "the group can't continue (" + state.stalled() + "), and " + is.name()
-                            + " has come back with its log: this member recovers from its own");
+                            + " has returned with its log: this member recovers from its own log");
         }
     }
 }

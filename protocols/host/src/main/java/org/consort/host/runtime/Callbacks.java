@@ -80,8 +80,8 @@ public final class Callbacks {
     private void checkMayWait() {
         if (isCurrentThread()) {
             throw new IllegalStateException("a callback of group '" + group
-                    + "' called join() or get() on a future that completes on the same thread,"
-                    + " so it would wait forever: use thenAccept or thenCompose, or wait on a thread of your own");
+                    + "' called join() or get() on a future that completes on the same thread, so it would wait"
+                    + " forever: use thenAccept or thenCompose, or wait on another thread");
         }
     }
 
@@ -109,7 +109,7 @@ public final class Callbacks {
             return false;
         }
         warned = true;
-        Throwable where = new Throwable("the callback is here");
+        Throwable where = new Throwable("stack trace of the blocked callback");
         where.setStackTrace(thread.getStackTrace());
         LOG.warn(
                 "CONSORT-H103 group={} a callback has been running for {} s, and the group's futures and listeners wait for it."

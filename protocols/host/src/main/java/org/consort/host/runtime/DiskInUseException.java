@@ -9,8 +9,7 @@ public final class DiskInUseException extends IOException {
 
     /** Names the directory, and what to do. */
     public DiskInUseException(String directory) {
-        super(directory
-                + " is in use by another process: a node of this name that uses the same data directory. Stop that"
-                + " one, or give this node a name or a data directory of its own; it waits until then");
+        super(directory + " is in use by another process: a node with the same name and data directory. Stop that node,"
+                + " or give this node a different name or data directory; this node waits until then");
     }
 }

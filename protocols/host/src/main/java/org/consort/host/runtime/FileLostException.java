@@ -9,6 +9,8 @@ public final class FileLostException extends IOException {
 
     /** Names the file. */
     public FileLostException(String file) {
-        super(file + " was deleted, moved or cut while this node used it. The node writes all of its state again");
+        super(
+                file
+                        + " was deleted, moved or truncated while this node was using it. The node writes all of its state again");
     }
 }

@@ -88,7 +88,7 @@ final class JvmCrashReporter implements CrashReporter {
         try {
             reporter.get().getOutputStream().close();
         } catch (IOException e) {
-            LOG.debug("the process that reports the end of this one has ended", e);
+            LOG.debug("the crash reporter has exited", e);
         }
         reporter = Optional.empty();
         reports.clear();
@@ -102,7 +102,7 @@ final class JvmCrashReporter implements CrashReporter {
             try {
                 start();
             } catch (IOException e) {
-                LOG.debug("no crash reporter; the first report that is set will fail for the same reason", e);
+                LOG.debug("no crash reporter; setting the first report will fail for the same reason", e);
             }
         }
     }
@@ -114,8 +114,9 @@ final class JvmCrashReporter implements CrashReporter {
                 || message.length > CrashReporterProcess.MESSAGE_LIMIT_BYTES
                 || !addresses.stream()
                         .allMatch(address -> ADDRESS.matcher(address).matches())) {
-            throw new IllegalArgumentException("not 1 to " + CrashReporterProcess.ADDRESS_LIMIT
-                    + " addresses HOST:PORT, or more than " + CrashReporterProcess.MESSAGE_LIMIT_BYTES + " bytes: "
+            throw new IllegalArgumentException("expected 1 to " + CrashReporterProcess.ADDRESS_LIMIT
+                    + " addresses HOST:PORT and at most " + CrashReporterProcess.MESSAGE_LIMIT_BYTES
+                    + " bytes, but got "
                     + addresses + ", " + message.length + " bytes");
         }
         byte[] report = encode(key, addresses, message);
@@ -135,7 +136,7 @@ final class JvmCrashReporter implements CrashReporter {
         try {
             command(reporter.get(), key, CrashReporterProcess.REMOVE);
         } catch (IOException e) {
-            LOG.debug("the process that had the report has ended", e);
+            LOG.debug("the crash reporter that held the report has exited", e);
         }
     }
 
@@ -150,7 +151,7 @@ final class JvmCrashReporter implements CrashReporter {
             try {
                 command(reporter.get(), key, CrashReporterProcess.SEND);
             } catch (IOException e) {
-                LOG.debug("the process that should have sent the report has ended; the next one will", e);
+                LOG.debug("the crash reporter exited before it sent the report; its replacement will send it", e);
             }
         }
     }
@@ -172,7 +173,7 @@ final class JvmCrashReporter implements CrashReporter {
     private void start() throws IOException {
         long waitNanos = startedNanos + restartNanos - System.nanoTime();
         if (waitNanos > 0) {
-            throw new IOException("nothing reports the end of this process now: " + failure + "; next attempt in "
+            throw new IOException("no crash reporter is running: " + failure + "; next attempt in "
                     + TimeUnit.NANOSECONDS.toSeconds(waitNanos) + " s");
         }
         startedNanos = System.nanoTime();
@@ -196,8 +197,9 @@ final class JvmCrashReporter implements CrashReporter {
     private Process launch() throws IOException {
         if (ProcessHandle.current().pid() == 1) {
             throw new IOException(
-                    "the end of this process cannot be reported: it has process ID 1, so all processes of its container end with it;"
-                            + " let a shell script start it (without exec), and wait for a second when it has ended");
+                    "a crash of this process cannot be reported: it has process ID 1, so all other processes"
+                            + " in its container exit with it; start it from a shell script (without exec) that waits"
+                            + " for a second after it exits");
         }
         Path program = copyProgram();
         try {
@@ -207,8 +209,8 @@ final class JvmCrashReporter implements CrashReporter {
         } catch (IOException e) {
             Files.deleteIfExists(program);
             throw new IOException(
-                    "cannot start the process that reports the end of this one; check that the Java installation has bin/java, and the limit of"
-                            + " processes: " + e.getMessage(),
+                    "cannot start the crash reporter; check that the Java installation has bin/java, and check"
+                            + " the process limit: " + e.getMessage(),
                     e);
         }
     }
@@ -232,8 +234,7 @@ final class JvmCrashReporter implements CrashReporter {
             }
             return program;
         } catch (IOException e) {
-            throw new IOException(
-                    "cannot write the program that reports the end of this process; check java.io.tmpdir: " + e, e);
+            throw new IOException("cannot write the crash reporter's program; check java.io.tmpdir: " + e, e);
         }
     }
 
@@ -282,8 +283,7 @@ final class JvmCrashReporter implements CrashReporter {
         } catch (IOException e) {
             process.toHandle().destroyForcibly();
             throw new IOException(
-                    "the process that reports the end of this one has ended, or did not read in time; it is replaced",
-                    e);
+                    "the crash reporter has exited, or did not read its input in time; it is being replaced", e);
         } finally {
             written.complete(null);
         }
@@ -295,7 +295,7 @@ final class JvmCrashReporter implements CrashReporter {
         if (reporter.filter(process::equals).isEmpty()) {
             return;
         }
-        failure = "process " + process.pid() + " has ended with status " + process.exitValue();
+        failure = "process " + process.pid() + " exited with status " + process.exitValue();
         LOG.debug("{}", failure);
         reporter = Optional.empty();
         restartLater();
@@ -315,7 +315,7 @@ final class JvmCrashReporter implements CrashReporter {
         try {
             start();
         } catch (IOException e) {
-            LOG.debug("no crash reporter; the next report that is set will fail for the same reason", e);
+            LOG.debug("no crash reporter; setting the next report will fail for the same reason", e);
         }
     }
 

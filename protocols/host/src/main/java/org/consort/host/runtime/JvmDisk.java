@@ -111,7 +111,7 @@ public final class JvmDisk implements Disk, AutoCloseable {
             try {
                 held.close();
             } catch (IOException e) {
-                LOG.warn("CONSORT-H408 the lock of {} can't be released before this process ends", directory, e);
+                LOG.warn("CONSORT-H408 the lock on {} can't be released until this process exits", directory, e);
             }
             HOLDERS.values().remove(this);
         }

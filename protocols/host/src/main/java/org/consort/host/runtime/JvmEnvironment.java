@@ -71,7 +71,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         try {
             alarms.schedule(() -> daemon(task, "consort-idle").start(), delayMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("an idle task came after the node was closed", e);
+            LOG.debug("an idle task was submitted after the node was closed", e);
         }
     }
 
@@ -88,7 +88,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
                 // Whoever closes a node in an interrupted thread still wants it to leave its groups.
                 interrupted = true;
             } catch (TimeoutException | ExecutionException e) {
-                LOG.debug("waited in vain", e);
+                LOG.debug("the wait timed out, or the future failed", e);
                 waits = false;
             }
         }
@@ -163,7 +163,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
                 executor.execute(task);
                 return true;
             } catch (RejectedExecutionException e) {
-                LOG.debug("a task came after the executor was closed", e);
+                LOG.debug("a task was submitted after the executor was closed", e);
                 return false;
             }
         }

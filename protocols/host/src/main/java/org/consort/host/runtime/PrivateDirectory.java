@@ -53,7 +53,7 @@ public final class PrivateDirectory {
 
     private static void check(Path directory) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException("it is a link, or no directory");
+            throw new IOException("it is a symbolic link, or not a directory");
         }
         UserPrincipal owner = Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS);
         if (!isOwn(owner)) {

@@ -84,7 +84,7 @@ final class WorkerPool implements Environment.TaskExecutor {
             pool.execute(task);
             return true;
         } catch (RejectedExecutionException e) {
-            LOG.debug("a task came after the pool was closed", e);
+            LOG.debug("a task was submitted after the pool was closed", e);
             return false;
         }
     }
@@ -125,7 +125,9 @@ final class WorkerPool implements Environment.TaskExecutor {
             return;
         }
         LOG.warn(
-                "CONSORT-H115 {} threads of {} wait, and no task ends; reserve threads take over", running.get(), name);
+                "CONSORT-H115 {} threads of {} are waiting, and no task is finishing; reserve threads take over",
+                running.get(),
+                name);
         stalledAt = endedBefore;
         for (int left = tasks.size(); left > 0; left--) {
             offer(reserve, this::runQueued);

@@ -33,7 +33,8 @@ record Credentials(String path, byte[] secret, Optional<CertificateIdentity> ide
         byte[] mac = mac(role, transcript);
         if (proof.length < mac.length
                 || !java.security.MessageDigest.isEqual(mac, java.util.Arrays.copyOf(proof, mac.length))) {
-            throw new Denied(secret.length == 0 ? "it does not speak for this group" : "it does not know the secret");
+            throw new Denied(
+                    secret.length == 0 ? "its proof is not valid for this group" : "it does not know the secret");
         }
         byte[] signed = java.util.Arrays.copyOfRange(proof, mac.length, proof.length);
         if (identity.isPresent()) {
@@ -42,7 +43,7 @@ record Credentials(String path, byte[] secret, Optional<CertificateIdentity> ide
             }
             identity.get().check(member, mac, signed);
         } else if (signed.length > 0) {
-            throw new Denied("it asks for a certificate, which this node has not");
+            throw new Denied("it requires a certificate, but this node has none");
         }
         if (!members.isEmpty() && !members.contains(member)) {
             throw new Denied("'" + member + "' is not among security.members " + members);

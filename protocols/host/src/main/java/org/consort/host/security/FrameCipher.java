@@ -82,7 +82,7 @@ final class FrameCipher {
                 System.arraycopy(unsent(bytes, length), length, bytes, length, TAG_BYTES);
             }
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a frame of " + length + " bytes can't be sealed", e);
+            throw new IllegalStateException("a frame of " + length + " bytes can't be encrypted or authenticated", e);
         }
     }
 

@@ -124,11 +124,11 @@ public final class GroupSecurity {
     public Optional<String> refusal(String path, Transport transport) {
         SecurityLevel level = SecurityLevel.of(path);
         if (level.kind() == Kind.NONE && transport.isExposed() && !settings.unprotected()) {
-            return Optional.of("transport '" + SecurityLevel.transport(path) + "' listens at " + transport.address()
-                    + ", which other machines reach, and nothing protects the group there: set 'security' to "
-                    + "encrypted or authenticated, with 'security.secrets' or certificates; or give the transport"
-                    + " certificates (tcp: 'tls.keystore'); or bind it to 127.0.0.1; or set security.unprotected=true"
-                    + " if the network lets nobody else in");
+            return Optional.of("transport '" + SecurityLevel.transport(path) + "' listens on " + transport.address()
+                    + ", which other machines can reach, and the group is not protected there: set 'security' to"
+                    + " encrypted or authenticated, with 'security.secrets' or certificates; or give the"
+                    + " transport certificates (tcp: 'tls.keystore'); or bind it to 127.0.0.1; or set"
+                    + " security.unprotected=true if nobody else can access the network");
         }
         return refusal(level);
     }
@@ -140,8 +140,8 @@ public final class GroupSecurity {
         if (level.key().isEmpty()) {
             List<String> names = names();
             if (names.size() > 1) {
-                return Optional.of("there are several secrets: say which, as in security=" + level + ":" + names.get(0)
-                        + "; there are " + names);
+                return Optional.of("there are several secrets: choose one, as in security=" + level + ":" + names.get(0)
+                        + "; the secrets are " + names);
             }
             return identity.isPresent()
                     ? Optional.empty()
@@ -151,7 +151,7 @@ public final class GroupSecurity {
         }
         return secret(level.key()).isPresent()
                 ? Optional.empty()
-                : Optional.of("there is no secret '" + level.key() + "'; there are " + names()
+                : Optional.of("there is no secret '" + level.key() + "'; the secrets are " + names()
                         + (settings.secrets().isEmpty() ? ": set 'security.secrets'" : " in " + settings.secrets()));
     }
 

@@ -101,7 +101,7 @@ final class KeyExchange implements LinkAuthenticator {
             KeyPair own = pair;
             pair = null;
             if (own == null) {
-                throw new Denied("it sends a key a second time");
+                throw new Denied("it sent a second key");
             }
             try {
                 byte[] other = Arrays.copyOfRange(from, at, at + PUBLIC_BYTES);
@@ -111,7 +111,7 @@ final class KeyExchange implements LinkAuthenticator {
                 agreement.doPhase(key, true);
                 secret = agreement.generateSecret();
             } catch (GeneralSecurityException e) {
-                throw new Denied("its key makes no sense: " + e.getMessage());
+                throw new Denied("its key is invalid: " + e.getMessage());
             }
         }
 
@@ -143,7 +143,7 @@ final class KeyExchange implements LinkAuthenticator {
     @Override
     public Accepted accept(byte[] opening) throws Denied {
         if (opening.length != 1 + NONCE_BYTES + PUBLIC_BYTES || opening[0] != VERSION) {
-            throw new Denied("it speaks another handshake");
+            throw new Denied("it uses a different handshake");
         }
         return new Accepting(opening);
     }
@@ -164,10 +164,10 @@ final class KeyExchange implements LinkAuthenticator {
         @Override
         public byte[] proof(byte[] hello, byte[] challenge) throws Denied {
             if (challenge.length != NONCE_BYTES + PUBLIC_BYTES) {
-                throw new Denied("it challenges with " + challenge.length + " bytes");
+                throw new Denied("it sent a challenge of " + challenge.length + " bytes");
             }
             if (said.length > 0) {
-                throw new Denied("it challenges a second time");
+                throw new Denied("it sent a second challenge");
             }
             own.agree(challenge, NONCE_BYTES);
             byte[] transcript = digest(opening, hello, challenge);
@@ -179,7 +179,7 @@ final class KeyExchange implements LinkAuthenticator {
         @Override
         public void checkConfirmation(MemberId who, byte[] answer, byte[] confirmation) throws Denied {
             if (said.length == 0) {
-                throw new Denied("it answers without a challenge");
+                throw new Denied("it answered without being challenged");
             }
             byte[] transcript = digest(said, answer);
             credentials.check(who.name(), ACCEPTED, transcript, confirmation);

@@ -52,7 +52,8 @@ final class SecretFile {
             throw refused(
                     file,
                     "the secret in line " + number + " has " + secret.length() + " characters; at least "
-                            + LEAST_CHARACTERS + " random ones are needed: 'openssl rand -base64 32' makes some");
+                            + LEAST_CHARACTERS
+                            + " random characters are required: generate a secret with 'openssl rand -base64 32'");
         }
         if (byName.put(name, secret.getBytes(StandardCharsets.UTF_8)) != null) {
             throw refused(file, "line " + number + " names '" + name + "' a second time");
@@ -60,7 +61,7 @@ final class SecretFile {
     }
 
     private static IllegalArgumentException refused(Path file, String why) {
-        return new IllegalArgumentException("the file of secrets " + file + " " + why);
+        return new IllegalArgumentException("the secrets file " + file + " " + why);
     }
 
     Optional<byte[]> get(String name) {

@@ -225,11 +225,11 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
             incoming.remove(from);
             forged.run();
             LOG.warn(
-                    "CONSORT-H801 group={} a frame of {} bytes from {} is not what it sealed: the link is cut",
+                    "CONSORT-H801 group={} a frame of {} bytes from {} failed authentication: the link is closed",
                     request.group(),
                     length,
                     from);
-            inner().cut(from, "a frame came that it has not sealed");
+            inner().cut(from, "a frame from it failed authentication");
             return;
         }
         int frame = length - FrameCipher.TAG_BYTES;

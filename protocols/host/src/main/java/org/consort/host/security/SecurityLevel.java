@@ -20,7 +20,7 @@ public record SecurityLevel(Kind kind, String key) {
 
     /** How far protection goes; each includes the one before. */
     public enum Kind {
-        /** Whoever reaches the port belongs to the group. */
+        /** Any node that can reach the port may join the group. */
         NONE,
         /** Both ends of a link prove who they are, and what comes over it is what was sent. */
         AUTHENTICATED,
@@ -42,7 +42,7 @@ public record SecurityLevel(Kind kind, String key) {
     /**
      * Reads it as people write it: {@code none}, {@code authenticated}, {@code encrypted:KEY}.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is not a security level
      */
     public static SecurityLevel parse(String text) {
         int at = text.indexOf(OF_KEY);
@@ -55,9 +55,10 @@ public record SecurityLevel(Kind kind, String key) {
             }
         }
         List<String> known = List.of("none", "authenticated", "encrypted");
-        throw new IllegalArgumentException("security=" + text + " is no security level; it is "
-                + "none, authenticated or encrypted, the last two with ':' and the name of a secret if there are several"
-                + "; closest match: '" + NameSuggestions.to(kind, known).get(0) + "'");
+        throw new IllegalArgumentException("security=" + text
+                + " is not a security level; use none, authenticated or encrypted. If there are several secrets, add ':'"
+                + " and the name of a secret to the last two; closest match: '"
+                + NameSuggestions.to(kind, known).get(0) + "'");
     }
 
     /** The network path that a stack runs on: its transport at its level. */

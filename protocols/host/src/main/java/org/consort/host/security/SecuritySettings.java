@@ -55,8 +55,9 @@ public record SecuritySettings(
         SecurityLevel.parse(read.level);
         boolean some = !read.keystore.isEmpty() || !read.truststore.isEmpty() || !read.password.isEmpty();
         if (some && (read.keystore.isEmpty() || read.truststore.isEmpty() || read.password.isEmpty())) {
-            throw new IllegalArgumentException("set all of security.keystore, security.truststore and "
-                    + "security.password, the file with the password of both, or none of them");
+            throw new IllegalArgumentException(
+                    "set either all or none of security.keystore, security.truststore and security.password (the file"
+                            + " with the password of both stores)");
         }
         return read;
     }

@@ -34,7 +34,7 @@ final class SignedReport {
         ByteBuffer in = ByteBuffer.wrap(signed);
         int length = in.remaining() < Short.BYTES ? Integer.MAX_VALUE : in.getShort() & 0xffff;
         if (length > in.remaining()) {
-            throw new Denied("it is cut off");
+            throw new Denied("it is truncated");
         }
         byte[] content = new byte[length];
         in.get(content);

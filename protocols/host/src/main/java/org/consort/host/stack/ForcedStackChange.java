@@ -50,7 +50,7 @@ public final class ForcedStackChange {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForcedStackChange.class);
 
-    private static final String NOTHING_ORDERED = "nothing is ordered although submissions wait";
+    private static final String NOTHING_ORDERED = "nothing is ordered although submissions are waiting";
 
     /** A forced change that was requested at this member. */
     private static final class Task {
@@ -135,7 +135,8 @@ public final class ForcedStackChange {
             settle(
                     outcome,
                     new Outcome.NotExecuted<>(
-                            Outcome.Reason.REFUSED, "this node forces another change already; wait for its outcome"));
+                            Outcome.Reason.REFUSED,
+                            "this node is already forcing another change; wait for its outcome"));
             return;
         }
         ProtocolStack stack = context.security().inner(wanted, currentTransport());
@@ -144,7 +145,8 @@ public final class ForcedStackChange {
                     outcome,
                     new Outcome.NotExecuted<>(
                             Outcome.Reason.REFUSED,
-                            "force keeps the transport and its security, which are '" + currentTransport()
+                            "a forced change keeps the transport and its security level, which are '"
+                                    + currentTransport()
                                     + "': force the protocol first, then change those without force"));
             return;
         }
@@ -190,7 +192,7 @@ public final class ForcedStackChange {
     /** Why the group can't order anything; empty if it can. */
     private String whyBlocked() {
         if (recovery.isSeeking()) {
-            return "it is recovered from its members' logs, and too few of them have returned";
+            return "it is being recovered from its members' logs, and too few of them have returned";
         }
         return state.stalled().isEmpty() && orderingWatchdog.hasStopped(context.now())
                 ? NOTHING_ORDERED
@@ -215,7 +217,10 @@ public final class ForcedStackChange {
         } else if (frame instanceof Go go && go.line() == state.view().line()) {
             send(from.id, seal(go, from.id));
         } else if (now == null || now.token != frame.token()) {
-            LOG.debug("group={} from={} a message about a forced change that is over here", context.name(), from.id);
+            LOG.debug(
+                    "group={} from={} a message about a forced change that has already ended here",
+                    context.name(),
+                    from.id);
         } else if (frame instanceof Offer offer) {
             offered(now, from.id, offer);
         } else if (frame instanceof Done done) {
@@ -247,7 +252,8 @@ public final class ForcedStackChange {
             finish(
                     now,
                     new Outcome.NotExecuted<>(
-                            Outcome.Reason.REFUSED, "no answer from " + now.asked + ", which may hold more"));
+                            Outcome.Reason.REFUSED,
+                            "no answer from " + now.asked + ", which may have more of the log"));
         } else if (now.chosen.isEmpty()) {
             now.asked.retainAll(now.offers.keySet());
             choose(now);
@@ -255,7 +261,8 @@ public final class ForcedStackChange {
             finish(
                     now,
                     new Outcome.Unknown<>(now.chosen.get().name()
-                            + ", which holds most, was told to continue and has not answered; look at the view there"));
+                            + ", which has the longest log, was asked to continue and has not answered; check"
+                            + " the view on that node"));
         }
     }
 
@@ -290,7 +297,8 @@ public final class ForcedStackChange {
         }
         return stack.transport().equals(currentTransport())
                 ? state.refusal(stack, state.viewAlone(0, true))
-                : Optional.of("it runs over transport '" + currentTransport() + "', and force keeps the transport");
+                : Optional.of(
+                        "it runs over transport '" + currentTransport() + "', and a forced change keeps the transport");
     }
 
     /** Once all reachable members have answered, tells the one that holds most to continue. */
@@ -307,7 +315,7 @@ public final class ForcedStackChange {
                         now,
                         new Outcome.NotExecuted<>(
                                 Outcome.Reason.REFUSED,
-                                "the protocol is not wedged: it still orders at "
+                                "the protocol is not stuck: it is still ordering at "
                                         + each.getKey().name()
                                         + ". Change the stack without force, or add --insist (in Java, Force.EVEN_IF_ORDERING), which loses what only unreachable members have"));
                 return;
@@ -338,12 +346,12 @@ public final class ForcedStackChange {
     private Done seal(Go go, MemberId by) {
         Optional<String> clash = refusal(go.stack(), by);
         if (!go.isAutomatic() && View.forces(state.view().line()) == View.forces(~0L)) {
-            clash = Optional.of("the group was forced too often: found it anew");
+            clash = Optional.of("the group was forced too often: found a new group");
         }
         String wedged = whyBlocked();
         if (clash.isPresent() || wedged.isEmpty() && !go.insists()) {
             String why = clash.orElse(
-                    "the protocol orders again at " + context.self().name());
+                    "the protocol has resumed ordering at " + context.self().name());
             return new Done(go.token(), 0, 0, 0, List.of(), why);
         }
         View before = state.view();
@@ -377,13 +385,15 @@ public final class ForcedStackChange {
     private static void log(Go go, Object... facts) {
         if (go.isAutomatic()) {
             LOG.warn(
-                    "CONSORT-H304 group={} member={} the other nodes are back without the group's state, so the group continues with what is left of it:"
-                            + " line={} epoch={} index={} salvaged={} was={} stack=\"{}\"",
+                    "CONSORT-H304 group={} member={} the other nodes are back without the group's state, so"
+                            + " the group continues with what is left of it: line={} epoch={} index={} salvaged={}"
+                            + " previous={} stack=\"{}\"",
                     facts);
         } else {
             LOG.warn(
-                    "CONSORT-H302 group={} member={} FORCED line={} epoch={} index={} salvaged={} was={} stack=\"{}\": what only others had is lost"
-                            + " unless they come back, and is then in their divergence files",
+                    "CONSORT-H302 group={} member={} FORCED line={} epoch={} index={} salvaged={} previous={}"
+                            + " stack=\"{}\": entries that only other members had are lost, unless those members return"
+                            + " and save them in their divergence files",
                     facts);
         }
     }

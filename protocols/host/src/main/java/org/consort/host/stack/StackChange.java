@@ -281,8 +281,8 @@ public final class StackChange implements MembershipListener {
             epochs.prepare(state.stackOf(wanted, path).orElseThrow(), view);
             return Optional.empty();
         } catch (RuntimeException e) {
-            LOG.error("CONSORT-H108 group={} stack=\"{}\" can't be made here", context.name(), wanted, e);
-            return Optional.of("its machine can't be made: " + e);
+            LOG.error("CONSORT-H108 group={} stack=\"{}\" can't be created on this node", context.name(), wanted, e);
+            return Optional.of("its protocol can't be created: " + e);
         }
     }
 
@@ -412,7 +412,8 @@ public final class StackChange implements MembershipListener {
         fallen.ifPresent(token -> conclude(
                 token,
                 new Outcome.NotExecuted<>(
-                        Outcome.Reason.REFUSED, "the group was forced to go on before all had agreed to this")));
+                        Outcome.Reason.REFUSED,
+                        "the group was forced to continue before all members had agreed to this change")));
     }
 
     /** Ends the wait of this node's callers: the member ends, or nothing is ordered. */

@@ -89,7 +89,7 @@ final class TransportMigration {
                     + new TreeSet<>(context.modules()
                             .openTransports(SecurityLevel.security(to))
                             .keySet())
-                    + ": configure one of that name there");
+                    + ": configure one with that name there");
             return;
         }
         lookedNanos = context.now();
@@ -129,7 +129,7 @@ final class TransportMigration {
         if (path.isEmpty()) {
             return isWithinTimeout()
                     ? Optional.empty()
-                    : Optional.of(Readiness.refused("its transport '" + to + "' opened no channel in time"));
+                    : Optional.of(Readiness.refused("its transport '" + to + "' did not open a channel in time"));
         }
         announce(path.get(), endpoints);
         return linked(path.get(), view, endpoints);

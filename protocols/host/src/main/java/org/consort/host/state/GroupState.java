@@ -420,13 +420,15 @@ public final class GroupState implements GroupSnapshot.Source {
     public String forceAdvice(Set<String> forgetful, Set<String> unheard) {
         String further = unheard.isEmpty()
                 ? ""
-                : " and " + String.join(", ", unheard) + ", which may have the group's state, too,";
+                : " and " + String.join(", ", unheard) + ", which may also have the group's state,";
         String condition = forgetful.isEmpty()
                 ? "If the missing nodes" + further + " never return, and do not continue without this one either"
                 : String.join(", ", forgetful)
-                        + " returned without files (see consort.data), and can't say who else may have the group's state. If nobody has";
+                        + " returned without files (see consort.data), and can't report who else may have the"
+                        + " group's state. If nobody has";
         return condition + ", force the group with: " + forceCommand()
-                + ", or in Java with Group.changeStack. It then continues with what the nodes in reach have, and what only the others have is lost";
+                + ", or in Java with Group.changeStack. The group then continues with the state of the reachable"
+                + " nodes, and anything that only the others have is lost";
     }
 
     /** The command that starts the group's present protocol anew. */

@@ -102,7 +102,7 @@ public final class RetainedState {
         } catch (IOException | RuntimeException | Error e) {
             index = 0;
             LOG.warn(
-                    "CONSORT-H305 group={} this node can't retain the group's state while it joins again: {}",
+                    "CONSORT-H305 group={} this node can't retain the group's state while it rejoins: {}",
                     host.asked().name(),
                     e.toString());
             release(into);
@@ -206,7 +206,7 @@ public final class RetainedState {
         try {
             old.close();
         } catch (IOException e) {
-            LOG.debug("group={} a temporary file stays behind", host.asked().name(), e);
+            LOG.debug("group={} a temporary file can't be deleted", host.asked().name(), e);
         }
     }
 }

@@ -21,8 +21,9 @@ public final class CorruptLogException extends IOException {
     /** Says what is wrong, and what to do. */
     CorruptLogException(Disk disk, String what) {
         super(disk.where() + ": " + what
-                + ". This node does not continue from it, since it may have acknowledged what is lost there. If other members have whole logs: start them,"
-                + " wait until their group is active, and only then move this directory away; the node joins them and gets their state. If not, put a"
-                + " backup of the whole directory in its place");
+                + ". This node does not continue from this log, because it may have acknowledged the lost"
+                + " entries. If other members have intact logs: start them, wait until their group is active,"
+                + " and only then move this directory away; the node joins them and gets their state. If not,"
+                + " replace the whole directory with a backup");
     }
 }

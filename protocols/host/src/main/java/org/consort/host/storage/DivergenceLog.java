@@ -202,7 +202,7 @@ public final class DivergenceLog {
     void whole() {
         Recording now = recording;
         if (now != null && !now.pinned) {
-            LOG.info("group={} divergence={} dropped: the group is whole again", group, now.path);
+            LOG.info("group={} divergence={} dropped: the group is complete again", group, now.path);
             drop();
         }
     }
@@ -226,7 +226,7 @@ public final class DivergenceLog {
         try {
             Files.deleteIfExists(dropped.path);
         } catch (IOException e) {
-            LOG.warn("CONSORT-H207 group={} divergence={} stays behind", group, dropped.path, e);
+            LOG.warn("CONSORT-H207 group={} divergence={} can't be deleted", group, dropped.path, e);
         }
     }
 
@@ -237,7 +237,7 @@ public final class DivergenceLog {
             write(begun, header);
         } catch (IOException e) {
             LOG.error(
-                    "CONSORT-H208 group={} divergence={} can't be written: a divergence would not be on record",
+                    "CONSORT-H208 group={} divergence={} can't be written: a divergence would not be recorded",
                     group,
                     begun.path,
                     e);
@@ -287,7 +287,11 @@ public final class DivergenceLog {
             try {
                 out.close();
             } catch (IOException e) {
-                LOG.error("CONSORT-H208 group={} divergence={} lacks its end", group, recording.path, e);
+                LOG.error(
+                        "CONSORT-H208 group={} divergence={} is incomplete: its end can't be written",
+                        group,
+                        recording.path,
+                        e);
                 recording.incomplete = true;
             }
         }

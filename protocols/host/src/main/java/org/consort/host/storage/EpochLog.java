@@ -73,7 +73,7 @@ public final class EpochLog {
      */
     public static EpochLog of(@Nullable EpochLog opened) {
         if (opened == null) {
-            throw new IllegalStateException("the machine said that it keeps no records");
+            throw new IllegalStateException("the protocol declared that it stores no records");
         }
         return opened;
     }

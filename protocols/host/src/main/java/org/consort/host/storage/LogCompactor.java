@@ -154,7 +154,7 @@ final class LogCompactor {
         step = Step.IDLE;
         again = true;
         notBeforeNanos = context.now() + RETRY_NANOS;
-        LOG.warn("CONSORT-H406 group={} a snapshot can't be kept, trying again: {}", context.name(), e.toString());
+        LOG.warn("CONSORT-H406 group={} a snapshot can't be saved, retrying: {}", context.name(), e.toString());
     }
 
     /** Writes nothing more. */

@@ -36,8 +36,9 @@ public record LogOwner(String group, String node) {
             throw new CorruptLogException("the log in " + disk.where() + " belongs to "
                     + written.strip().replace("\n", ", ")
                     + ", and this is " + text().strip().replace("\n", ", ")
-                    + ". If this node was renamed, give it its old name back. A log must not be copied to another node: in that case, move the directory away,"
-                    + " and this node gets the group's state from the other members");
+                    + ". If this node was renamed, restore its old name. A log must not be copied to another"
+                    + " node: if it was, move the directory away, and this node gets the group's state from the"
+                    + " other members");
         }
     }
 

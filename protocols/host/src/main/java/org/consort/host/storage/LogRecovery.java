@@ -130,7 +130,7 @@ public final class LogRecovery {
                             newest.merge(file.epochLog(), file, (a, b) -> a.generation() > b.generation() ? a : b));
         }
         if (newest.isEmpty() && names.contains(MARK)) {
-            throw new CorruptLogException(disk, "no snapshot is there, so the log can't be read");
+            throw new CorruptLogException(disk, "the snapshot is missing, so the log can't be read");
         }
         List<EpochLogFiles> epochLogs = new ArrayList<>();
         for (LogFileName snapshot : newest.descendingMap().values()) {
@@ -155,8 +155,7 @@ public final class LogRecovery {
             take(file, epochLog);
         }
         if (epochLog.isEmpty() || order.get(0).generation() != snapshot.generation()) {
-            throw new CorruptLogException(
-                    disk, snapshot.text(), 0, "the log that goes with this snapshot is not there");
+            throw new CorruptLogException(disk, snapshot.text(), 0, "the log that belongs to this snapshot is missing");
         }
         return epochLog;
     }
@@ -167,19 +166,19 @@ public final class LogRecovery {
         if (!segment.hasBegun()) {
             // The creation of this segment failed: what it would hold is in the next one, or was never reported as
             // stable.
-            refuseUnless(!segment.hasLaterBatch(), name, segment, "the segment's header is not good");
+            refuseUnless(!segment.hasLaterBatch(), name, segment, "the segment's header is invalid");
             return;
         }
         refuseUnless(
                 epochLog.isFollowedBy(segment),
                 name,
                 segment,
-                "it begins with batch " + segment.first() + ", and those before are not good");
+                "it begins with batch " + segment.first() + ", and the earlier batches are missing or invalid");
         refuseUnless(
                 segment.isWhole() || !segment.hasLaterBatch(),
                 name,
                 segment,
-                "batch " + segment.next() + " is not good, though others were written behind it");
+                "batch " + segment.next() + " is invalid, although later batches were written");
         epochLog.took(segment);
     }
 

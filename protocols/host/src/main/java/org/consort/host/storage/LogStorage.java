@@ -158,7 +158,7 @@ public final class LogStorage implements EpochLog.Owner {
             try {
                 LogRecovery.dropEpochLogsBefore(disk, number);
             } catch (IOException e) {
-                LOG.warn("CONSORT-H403 group={} old files of the log stay: {}", context.name(), e.toString());
+                LOG.warn("CONSORT-H403 group={} old log files can't be deleted: {}", context.name(), e.toString());
             }
         });
     }
@@ -167,7 +167,8 @@ public final class LogStorage implements EpochLog.Owner {
     public void setAside(long line) {
         String prefix = LogRecovery.ASIDE + Long.toHexString(line) + "-";
         LOG.warn(
-                "CONSORT-H404 group={} line={} the group was forced to go on without what is on disk here: it stays as {} in {}",
+                "CONSORT-H404 group={} line={} the group was forced to continue without this node's log: the"
+                        + " log is kept as {} in {}",
                 context.name(),
                 Long.toHexString(line),
                 prefix + "*",
@@ -232,7 +233,7 @@ public final class LogStorage implements EpochLog.Owner {
     public String warning() {
         LogCompactor compactor = present;
         String trouble = compactor == null ? "" : compactor.epochLog().error();
-        return trouble.isEmpty() ? "" : "this member's disk fails: " + trouble;
+        return trouble.isEmpty() ? "" : "this member's disk is failing: " + trouble;
     }
 
     public void describe(Map<String, String> into) {

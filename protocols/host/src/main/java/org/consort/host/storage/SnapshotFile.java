@@ -126,7 +126,7 @@ public final class SnapshotFile {
                 || trailer.getLong(0) != total
                 || trailer.getInt(Long.BYTES) != (int) crc.getValue()) {
             throw new CorruptLogException(
-                    disk, file, 0, "the snapshot's checksum is not that of its " + total + " bytes");
+                    disk, file, 0, "the snapshot's checksum does not match its " + total + " bytes");
         }
         return total - HEADER_BYTES;
     }

@@ -83,7 +83,7 @@ public final class ChunkReceiver {
         expected += bytes.remaining();
         if (offset < snapshotBytes) {
             if (expected > snapshotBytes) {
-                throw new MalformedException("a chunk that reaches beyond the snapshot");
+                throw new MalformedException("a chunk extends beyond the end of the snapshot");
             }
             write(bytes);
         } else {
@@ -127,7 +127,7 @@ public final class ChunkReceiver {
 
     private void append(ByteBuffer bytes) {
         if (tail.position() + bytes.remaining() > tailLimitBytes) {
-            throw new MalformedException("the sponsor runs further ahead than its window");
+            throw new MalformedException("the sponsor sent more than its window allows");
         }
         if (tail.remaining() < bytes.remaining()) {
             int capacity = Math.max(2 * tail.capacity(), tail.position() + bytes.remaining());

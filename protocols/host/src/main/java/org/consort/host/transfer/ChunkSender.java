@@ -214,7 +214,7 @@ public final class ChunkSender {
             }
             return chunks;
         } catch (IOException e) {
-            LOG.warn("CONSORT-H502 a state transfer ends: its spool can't be read", e);
+            LOG.warn("CONSORT-H502 a state transfer is aborted: its spool file can't be read", e);
             return new ArrayDeque<>();
         }
     }
@@ -248,7 +248,7 @@ public final class ChunkSender {
         try {
             spool.close();
         } catch (IOException e) {
-            LOG.warn("CONSORT-H503 a temporary file of a state transfer stays behind", e);
+            LOG.warn("CONSORT-H503 a temporary file of a state transfer can't be deleted", e);
         }
     }
 }

@@ -127,7 +127,7 @@ public final class LogTail {
             }
             return true;
         } catch (IOException e) {
-            LOG.warn("CONSORT-H504 a state transfer begins again: the log behind its snapshot can't be kept", e);
+            LOG.warn("CONSORT-H504 a state transfer restarts: the log after its snapshot can't be stored", e);
             return false;
         }
     }

@@ -39,7 +39,7 @@ public final class StreamFraming {
     private static int readInt32(InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(4);
         if (bytes.length < 4) {
-            throw new EOFException("the snapshot ends too soon");
+            throw new EOFException("the snapshot is truncated");
         }
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getInt();
     }
@@ -116,7 +116,7 @@ public final class StreamFraming {
             }
             int some = in.read(into, offset, Math.min(length, left));
             if (some < 0) {
-                throw new EOFException("the snapshot ends within a part");
+                throw new EOFException("the snapshot ends in the middle of a part");
             }
             left -= some;
             return some;

@@ -191,7 +191,8 @@ public final class BundleUpdates {
         }
         if (!slot.get().suits(factory)) {
             LOG.warn(
-                    "CONSORT-H607 group={} model={} its new version has an API of another type: this node leaves and joins again",
+                    "CONSORT-H607 group={} model={} its new version has a different API type: this node leaves"
+                            + " and rejoins",
                     host.asked().name(),
                     factory.name());
             return CompletableFuture.completedFuture(false);
@@ -314,7 +315,8 @@ public final class BundleUpdates {
         ReplaceableTransport any = transports.get(0);
         if (!any.suits(transport)) {
             LOG.warn(
-                    "CONSORT-H608 group={} transport={} has another address now, {} and not {}: this node leaves and joins again",
+                    "CONSORT-H608 group={} transport={} has a new address, {} instead of {}: this node leaves"
+                            + " and rejoins",
                     host.asked().name(),
                     any.type(),
                     transport.address(),
@@ -380,7 +382,7 @@ public final class BundleUpdates {
         if (what.startsWith(PROTOCOL)) {
             host.modules().giveUp(what.substring(PROTOCOL.length(), what.length() - 1));
         }
-        String why = what + " has been away for more than replace.limit.ms=" + limit / 1_000_000
+        String why = what + " has been unavailable for more than replace.limit.ms=" + limit / 1_000_000
                 + ": its bundle was stopped, or its new version does not start; see the log";
         Optional<Running> member = running.get();
         if (member.isPresent() && what.equals(TRANSPORT)) {

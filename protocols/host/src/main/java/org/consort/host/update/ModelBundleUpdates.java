@@ -133,7 +133,8 @@ public final class ModelBundleUpdates {
     /** This member's submissions are not answered in time. The old machine stays, since only it could answer the submitters. */
     private void keepOldVersion(Update update) {
         LOG.warn(
-                "CONSORT-H602 group={} model={} can't be replaced in place now: the group does not order what this node submitted",
+                "CONSORT-H602 group={} model={} can't be replaced in place now: the group is not ordering this"
+                        + " node's submissions",
                 context.name(),
                 update.slot.name());
         context(update).refuse(Optional.empty());
@@ -163,8 +164,8 @@ public final class ModelBundleUpdates {
 
     private void save(Update update, StateMachine machine) {
         Snapshot snapshot = machine.snapshot();
-        ModelStandIn standIn =
-                new ModelStandIn(() -> context.execute(() -> eject(update, "too much came for it meanwhile")));
+        ModelStandIn standIn = new ModelStandIn(
+                () -> context.execute(() -> eject(update, "too many entries arrived for it in the meantime")));
         update.old = machine;
         update.view = state.view();
         update.index = state.lastIndex();
@@ -192,7 +193,7 @@ public final class ModelBundleUpdates {
         context(update).close();
         update.slot.leave(update.refusal());
         LOG.info(
-                "group={} model={} index={} bytes={} saved, its bundle may go",
+                "group={} model={} index={} bytes={} saved, its bundle can be stopped",
                 context.name(),
                 update.slot.name(),
                 update.index,
@@ -261,7 +262,7 @@ public final class ModelBundleUpdates {
         forget(update);
         update.slot.serve();
         LOG.info(
-                "group={} model={} index={} replaced, its state is of index {}",
+                "group={} model={} index={} replaced, its state is from index {}",
                 context.name(),
                 update.slot.name(),
                 state.lastIndex(),
@@ -281,7 +282,7 @@ public final class ModelBundleUpdates {
             try {
                 saved.close();
             } catch (IOException e) {
-                LOG.warn("CONSORT-H503 model={} a temporary file stays behind", update.slot.name(), e);
+                LOG.warn("CONSORT-H503 model={} a temporary file can't be deleted", update.slot.name(), e);
             }
         });
     }

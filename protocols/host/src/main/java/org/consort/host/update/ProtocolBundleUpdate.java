@@ -106,7 +106,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
             asking = false;
             askAgainNanos = context.now() + AGAIN_NANOS;
             if (!(decided instanceof Outcome.Done)) {
-                LOG.info("group={} no epoch for another version of the protocol yet: {}", context.name(), decided);
+                LOG.info("group={} no epoch for the new version of the protocol yet: {}", context.name(), decided);
             }
         }));
     }
@@ -115,7 +115,8 @@ public final class ProtocolBundleUpdate implements MembershipListener {
         CompletableFuture<Boolean> gone = removals.remove(factory);
         if (gone != null) {
             LOG.warn(
-                    "CONSORT-H604 group={} protocol={} can't be replaced in place: the group orders no other epoch, or a member does not end this one",
+                    "CONSORT-H604 group={} protocol={} can't be replaced in place: the group does not start a"
+                            + " new epoch, or a member does not end the current one",
                     context.name(),
                     factory.type());
             transportUpdate.announcePause(0);
@@ -179,7 +180,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
             back.complete(true);
         } catch (IllegalArgumentException e) {
             back.complete(true);
-            membership.endUnlessAlone("the next version of protocol '" + factory.type()
+            membership.endUnlessAlone("the new version of protocol '" + factory.type()
                     + "' refuses the group's settings: " + e.getMessage());
         }
     }

@@ -150,7 +150,7 @@ public final class TransportBundleUpdate {
                     .toList()
                     .toString();
             membership.endUnlessAlone("its transport is being replaced, and " + silent
-                    + " did not acknowledge that a closed port proves nothing");
+                    + " did not acknowledge that its port will close temporarily");
         }
     }
 

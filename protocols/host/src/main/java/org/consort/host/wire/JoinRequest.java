@@ -54,7 +54,8 @@ public record JoinRequest(
     public static JoinRequest read(ByteReader in) {
         int version = in.getByte();
         if (version != VERSION) {
-            throw new MalformedException("a join request of version " + version + "; this node speaks " + VERSION);
+            throw new MalformedException(
+                    "a join request of version " + version + "; this node uses version " + VERSION);
         }
         JoinRequest request = new JoinRequest(
                 ViewCodec.readMember(in),

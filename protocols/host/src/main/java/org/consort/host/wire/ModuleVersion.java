@@ -20,7 +20,7 @@ public record ModuleVersion(String name, WireVersion wire) {
                     ? new ModuleVersion(text, WireVersion.FIRST)
                     : new ModuleVersion(text.substring(0, slash), WireVersion.parse(text.substring(slash + 1)));
         } catch (IllegalArgumentException e) {
-            throw new MalformedException("a module of a version that is none: " + text);
+            throw new MalformedException("a module with an invalid version: " + text);
         }
     }
 
@@ -36,8 +36,8 @@ public record ModuleVersion(String name, WireVersion wire) {
     public Optional<String> mismatch(String what, WireVersion others) {
         return wire.understands(others)
                 ? Optional.empty()
-                : Optional.of(what + " '" + name + "' speaks wire version " + wire + ", the group " + others
-                        + ": they don't understand each other; install a version that speaks " + others.major() + ".x");
+                : Optional.of(what + " '" + name + "' uses wire version " + wire + ", but the group uses " + others
+                        + ": they are incompatible; install a version that uses wire version " + others.major() + ".x");
     }
 
     @Override

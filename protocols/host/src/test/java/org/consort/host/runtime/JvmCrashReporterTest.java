@@ -186,7 +186,7 @@ class JvmCrashReporterTest {
             }
         });
 
-        assertTrue(failure.getMessage().contains("did not read in time"), failure.getMessage());
+        assertTrue(failure.getMessage().contains("did not read its input in time"), failure.getMessage());
         old.onExit().get(20, TimeUnit.SECONDS);
     }
 

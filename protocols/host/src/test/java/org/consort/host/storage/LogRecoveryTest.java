@@ -63,7 +63,7 @@ class LogRecoveryTest {
         Files.delete(folder.resolve("000001-000001.snapshot"));
 
         CorruptLogException refused = assertThrows(CorruptLogException.class, () -> LogRecovery.read(disk));
-        assertTrue(refused.getMessage().contains("no snapshot is there"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("the snapshot is missing"), refused.getMessage());
 
         // A log that is set aside has none either.
         LogRecovery.setAside(disk, LogRecovery.ASIDE);
