@@ -181,7 +181,7 @@ public final class DeployFolder implements ArtifactInstaller {
             } else {
                 bundle.get().uninstall();
             }
-            LOG.info("deploy={} removed bundle={} restored={}", file, name.get(), original.isPresent());
+            LOG.info("deploy={} removed bundle={} back={}", file, name.get(), original.isPresent());
         }
     }
 
