@@ -235,7 +235,7 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * The APIs of the models that a group carries, by type. The objects stay the same for as long as the group exists.
+     * The APIs of the models that a group has, by type. The objects stay the same for as long as the group exists.
      *
      * @throws IllegalArgumentException if the group does not belong to a node of this host
      */
@@ -272,7 +272,7 @@ public final class ConsortNode implements Node {
     /**
      * Changes the seeds of a group that this node is in.
      *
-     * @throws IllegalArgumentException if one of them is no address
+     * @throws IllegalArgumentException if one of them is not a valid address
      */
     public static void seeds(Group group, List<String> seeds) {
         SeedSources.syntaxError(seeds).ifPresent(fault -> {
@@ -297,8 +297,8 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Announces to the members of all groups that this node will be silent on purpose, for at most {@code mostNanos}. They don't suspect it
-     * meanwhile, up to their {@code pause.limit.ms}.
+     * Announces to the members of all groups that this node will be silent on purpose, for at most {@code mostNanos}.
+     * The members do not suspect it meanwhile, up to their {@code pause.limit.ms}.
      */
     public void announcePause(long mostNanos) {
         synchronized (groups) {

@@ -49,8 +49,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a user holds of a group, across the incarnations of this node's member. Any thread; what members report comes from the group's
- * thread.
+ * The {@link Group} that users hold. It outlives the incarnations of this node's member. Any thread; what members
+ * report comes from the group's thread.
  */
 final class HostedGroup implements Group, LocalMember.Owner {
 
@@ -79,7 +79,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
     private volatile List<String> seeds;
 
     /**
-     * Makes a group that does nothing until {@link #begin}.
+     * Creates a group that does nothing until {@link #begin}.
      *
      * @throws IllegalArgumentException if a model refuses its settings
      */

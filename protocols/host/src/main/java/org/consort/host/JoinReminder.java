@@ -6,7 +6,7 @@ import org.consort.Group;
 import org.consort.host.runtime.Environment;
 import org.slf4j.LoggerFactory;
 
-/** Prints why a node waits for its group, where there is no SLF4J provider and so no log that says it. */
+/** Prints why a node waits for its group, where there is no SLF4J provider and therefore no log. */
 final class JoinReminder {
 
     private static final long FIRST_SECONDS = 10;

@@ -50,7 +50,7 @@ public final class JvmNodeFactory implements NodeFactory {
         ConsortNode.checkProtocol(group, HostSettings.of(group, prefixes), protocol);
     }
 
-    /** A directory that only this user can change. Everybody can create one of this name. */
+    /** A directory that only this user can change. Any user could have created one with this name. */
     private static Path temporaryDirectory() {
         Path directory = Path.of(System.getProperty("java.io.tmpdir"), "consort-" + System.getProperty("user.name"));
         try {

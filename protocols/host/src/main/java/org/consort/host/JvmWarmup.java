@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs three machines of a protocol, in memory, through what a group can't wait for when it happens: an epoch ends, the next begins, the
- * oldest member dies. A JVM runs code ten to a hundred times slower the first time, so the first time happens here. Nothing of it is
- * visible outside. Any one thread.
+ * Runs three instances of a protocol, in memory, through the events that must be fast in a real group: an epoch ends,
+ * the next begins, the oldest member dies. A JVM runs code ten to a hundred times slower the first time, so the first
+ * time happens here. It has no visible effects. Confined to one thread.
  */
 final class JvmWarmup {
 
@@ -52,8 +52,8 @@ final class JvmWarmup {
     private static final long AGAIN_NANOS = 20_000_000;
 
     /**
-     * A JVM compiles code for good after it has seen it for some ten seconds, and drops the branches that it never saw taken. So it sees
-     * this code during all that time.
+     * A JVM compiles code fully after it has run for about ten seconds, and drops the branches that it never saw taken.
+     * So the warm-up is repeated throughout that time.
      */
     private static final int TIMES = 20;
 
@@ -196,7 +196,7 @@ final class JvmWarmup {
         });
     }
 
-    /** Runs until every live member has delivered something in this act, or the limit of steps is reached. */
+    /** Runs until every live member has delivered something in this phase, or the limit of steps is reached. */
     private void runUntil(int act) {
         for (int step = 0; step < STEPS_LIMIT && !isOver(act); step++) {
             now += STEP_NANOS;

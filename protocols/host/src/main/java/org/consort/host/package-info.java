@@ -1,10 +1,11 @@
 /**
- * Runs groups on a node: their thread, submission queue, views, state transfer and failure detection, between the transport below, the
- * protocol beside and the models above.
+ * Runs groups on a node. The host connects the three layers: it sends frames over a transport, orders them with a
+ * protocol, and applies the log to the models. It also handles joins, failure detection, storage and stack changes,
+ * each in a subpackage.
  *
- * <p>Read {@link org.consort.host.LocalMember} first: it is one incarnation of a member, from the opening of its channel to its end, and
- * everything in it runs on that channel's thread. {@link org.consort.host.HostedGroup} is what users hold, across incarnations; {@link
- * org.consort.host.ConsortNode} is the entry point. {@code docs/host.md} describes the whole.
+ * <p>Read {@link org.consort.host.ConsortNode} first: it is the entry point. {@link org.consort.host.HostedGroup} is
+ * the group that users hold, and {@link org.consort.host.member.LocalMember} is one incarnation of its member.
+ * {@code docs/host.md} describes the structure.
  */
 @NullMarked
 package org.consort.host;

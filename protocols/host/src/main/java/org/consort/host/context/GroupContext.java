@@ -20,7 +20,7 @@ import org.consort.spi.transport.ChannelRequest;
  * @param notes what each incarnation passes on to the next
  * @param exclusions how often this node was excluded. Sponsors count that too, but can't always tell an exclusion from a voluntary leave
  * @param settings the host's own settings, checked
- * @param asked the settings as given, with those of protocols and models
+ * @param asked the settings as the user gave them, with those of protocols and models
  * @param environment threads, clocks and randomness
  * @param modules protocols, models and transports
  * @param executors threads of this group

@@ -21,7 +21,7 @@ import org.consort.spi.Settings;
  * @param staticMembers the configured set of {@link View.Policy#STATIC}
  * @param found when this node may found the group
  * @param foundQuorum how many nodes must have met before one founds the group, where seeds are looked up; else 0
- * @param abstractions names of the models to carry; empty for all that are installed
+ * @param abstractions names of the the group's models; empty for all that are installed
  * @param security what protects the group's links
  */
 public record HostSettings(
@@ -65,7 +65,7 @@ public record HostSettings(
 
     /** When a node may found a group. */
     public enum Found {
-        /** If it is its own first seed, or has no seeds, and no other seed could hide the group. */
+        /** If it is its own first seed, or has no seeds, and no other seed may have the group. */
         AUTO,
         /** Whenever no seed leads to the group, even if one is silent. */
         ALWAYS,

@@ -29,7 +29,7 @@ public final class MemberContext {
         JOINING,
         /** In the view. */
         MEMBER,
-        /** Over. */
+        /** The member has ended. */
         OVER
     }
 
@@ -41,7 +41,7 @@ public final class MemberContext {
         EXCLUDED,
         /** It yielded to another line. */
         DIVERGED,
-        /** It could not become a member under this incarnation. */
+        /** It could not become a member with this incarnation. */
         RENEWED,
         /** Its state can't be trusted, or it blocks the other members. */
         FAILED,

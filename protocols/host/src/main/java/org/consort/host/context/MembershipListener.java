@@ -47,6 +47,6 @@ public interface MembershipListener {
     /** The protocol of the next epoch has started in this view. */
     default void epochBegan(View view, Cause cause) {}
 
-    /** The next version of the protocol has taken the place of its stand-in, in the same epoch. */
+    /** The next version of the protocol has replaced its stand-in, in the same epoch. */
     default void protocolReplaced(View view) {}
 }

@@ -28,7 +28,9 @@ public final class RecoveryNotes {
     private volatile long taken;
     private volatile Further further = new Further(Long.MIN_VALUE, "");
 
-    /** The transport of the members whose log continues after the end of this node's log, which goes up to this epoch. */
+    /**
+     * The transport of the members whose log continues beyond this node's log, and the last epoch in this node's log.
+     */
     private record Further(long epoch, String transport) {}
 
     /** The next incarnation has to be greater than this one, whatever the clock says. */
@@ -41,7 +43,7 @@ public final class RecoveryNotes {
         return latestIncarnation;
     }
 
-    /** What the others have to know of an earlier incarnation of this node's member, which has ended. */
+    /** What the other members need to know about an earlier incarnation of this node's member. */
     public void ended(CrashReport report) {
         reports.removeIf(known -> known.member().equals(report.member()));
         reports.addFirst(report);
@@ -50,25 +52,33 @@ public final class RecoveryNotes {
         }
     }
 
-    /** The same as an earlier incarnation has left it on disk. If that one was in this process, more is known of its end. */
+    /**
+     * Like {@link #ended}, for a report that was read from disk. If that incarnation ran in this process, its report in
+     * memory is more complete.
+     */
     public void endedOnDisk(CrashReport report) {
         if (reports.stream().noneMatch(known -> known.member().equals(report.member()))) {
             ended(report);
         }
     }
 
-    /** The same of the last few incarnations. */
+    /** The crash reports of the last few incarnations. */
     public List<CrashReport> reports() {
         return List.copyOf(reports);
     }
 
-    /** This node was in the group with these others when its last incarnation ended, or the group went on with them; none when it is a member again. */
+    /**
+     * This node was in the group with these others when its last incarnation ended, or the group continued with them;
+     * none when it is a member again.
+     */
     public void wasWith(Collection<String> names) {
         others = Set.copyOf(names);
         remembered = others;
     }
 
-    /** This node left these others in good order, or knows that it was in no group yet: then it names only itself. */
+    /**
+     * This node left these members cleanly. If it knows that it has not been in the group yet, it names only itself.
+     */
     public void remember(Collection<String> names) {
         remembered = Set.copyOf(names);
     }
@@ -78,7 +88,10 @@ public final class RecoveryNotes {
         return remembered;
     }
 
-    /** The nodes that may still have the group. This one must not found the group again before it has heard from each that it has not. */
+    /**
+     * The nodes that may still have the group's state. This node must not found the group again until each of them has
+     * answered that it has none.
+     */
     public Set<String> others() {
         return others;
     }
@@ -107,8 +120,8 @@ public final class RecoveryNotes {
     }
 
     /**
-     * A member refuses to let this node in, while this node has a log and looks for others that have it too. The operator has to know of
-     * both.
+     * A member refuses to admit this node, while this node has a log and is looking for other nodes that have it. The
+     * operator needs to know both facts.
      */
     public void refused(String why) {
         refusal = why;
@@ -124,7 +137,7 @@ public final class RecoveryNotes {
         without = line;
     }
 
-    /** The line of the log that this incarnation has to ignore when it joins; 0 for none. Asking clears it. */
+    /** The line of the log that this incarnation has to ignore when it joins; 0 for none. The call clears it. */
     public long takeWithout() {
         taken = without;
         without = 0;
@@ -132,8 +145,8 @@ public final class RecoveryNotes {
     }
 
     /**
-     * The incarnation that asked last ends only to look for the group over another transport. The answer that it got holds for the next
-     * one, too.
+     * The current incarnation ends only to look for the group over another transport. So the result of {@link
+     * #takeWithout} applies to the next incarnation, too.
      */
     public void keepForRedirect() {
         without = taken;
@@ -163,8 +176,8 @@ public final class RecoveryNotes {
     }
 
     /**
-     * Why a node with a log must not join a group of another line. It may join if an operator made that line prevail, knowing what may be
-     * lost: over this one, or beside it, on another side of a partition.
+     * Why a node with a log must not join a group of another line. It may join if an operator forced that line and so
+     * accepted the loss, whether it follows this node's line or is on another side of a partition.
      *
      * @param line of the log; 0 for none
      */

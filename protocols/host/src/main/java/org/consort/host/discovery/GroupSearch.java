@@ -130,7 +130,7 @@ public final class GroupSearch {
             } else if (seed.status == Status.OPEN) {
                 seed.id = Optional.of(id);
                 seed.update(Status.FOUND, id + " was found there");
-                // A group admits joiners only on the network path that it runs on. A node that was met there is not
+                // A group admits joiners only on the network path that it runs on. A node that was reached there is not
                 // asked over another path.
                 boolean isAside = path != paths.main() && peers.isReachedOver(paths.main(), id);
                 if (!isAside) {
@@ -140,7 +140,7 @@ public final class GroupSearch {
         });
     }
 
-    /** Nobody was met at an address. */
+    /** No node was reached at an address. */
     public void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why) {
         seeds.refused(address.seenFrom(paths.main().transport), refusal, why);
     }
@@ -236,7 +236,7 @@ public final class GroupSearch {
         seeds.learn(address).filter(made -> inRound).ifPresent(this::greet);
     }
 
-    /** Looks at the addresses that it names, too. */
+    /** Adds the addresses that the response names. */
     public void learnFrom(JoinResponse response) {
         boolean isFromMember = !response.transport().isEmpty();
         if (!isFromMember && !discovery.looksUp()) {
@@ -272,7 +272,7 @@ public final class GroupSearch {
         return seeds.shareable().map(seed -> addressOf(seed).toString()).toList();
     }
 
-    /** The same with those of nodes that were silent. */
+    /** Like {@link #addresses}, but includes the addresses of silent nodes. */
     public List<String> allAddresses() {
         return seeds.all().stream().map(seed -> addressOf(seed).toString()).toList();
     }

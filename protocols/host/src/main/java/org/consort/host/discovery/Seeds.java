@@ -37,7 +37,7 @@ public final class Seeds {
         SELF,
         /** No answer: the group may be there. */
         SILENT,
-        /** A member that said no for now. */
+        /** A member that has refused for now. */
         TURNED_AWAY
     }
 
@@ -53,7 +53,7 @@ public final class Seeds {
         int missed;
         /** Names of the nodes that may have the group's state, as the node there says. */
         public List<String> others = List.of();
-        /** Whether this node was met there once, whatever the address is called here. */
+        /** Whether this node has ever reached itself at this address, however the address is written. */
         boolean isThisNode;
         /** See {@link org.consort.host.wire.JoinRequest#round}. */
         public long round;
@@ -61,7 +61,7 @@ public final class Seeds {
         public boolean founds;
         /** The rank of the state that the node there has retained; 0 if it has none. */
         public long retained;
-        /** Whether it does not count when it stays silent: a member of the last view was there, and may be elsewhere now. */
+        /** Whether silence at this address is ignored: a member of the last view was there, and may have moved. */
         boolean mayHaveMoved;
 
         Seed(String address) {
@@ -88,7 +88,7 @@ public final class Seeds {
     private final int quorum;
     private List<String> configured = List.of();
     private Set<String> unheard = Set.of();
-    /** Whether the group may have been somewhere in the last round. */
+    /** Whether the last round may have missed the group. */
     private boolean hidden;
     /** Whether another node was told in this round that this one does not found the group. */
     private boolean declined;
@@ -143,7 +143,7 @@ public final class Seeds {
         return made;
     }
 
-    /** Nobody was met at this address in this round, but now the node there has asked this one. */
+    /** No node was reached at this address in this round, but now the node there has asked this one. */
     Optional<Seed> askAgain(String address) {
         return at(address)
                 .filter(seed -> seed.status == Status.NOBODY || seed.status == Status.SILENT)
@@ -153,7 +153,7 @@ public final class Seeds {
                 });
     }
 
-    /** Those that were not silent when last asked. */
+    /** The addresses that were not silent when last asked. */
     Stream<Seed> responsive() {
         return all.values().stream().filter(seed -> seed.missed == 0);
     }
@@ -163,8 +163,8 @@ public final class Seeds {
     }
 
     /**
-     * Those that others should hear of: configured here, or not silent when last asked. If nodes told each other of further ones, they
-     * would never forget the address of a node that is gone.
+     * The addresses to pass on to other nodes: those configured here, and those that were not silent when last asked.
+     * If nodes passed on any others, they would never forget the address of a node that is gone.
      */
     Stream<Seed> shareable() {
         return all.values().stream().filter(seed -> seed.missed == 0 || configured.contains(seed.address));
@@ -198,7 +198,7 @@ public final class Seeds {
         });
     }
 
-    /** Nobody was met at an address. */
+    /** No node was reached at an address. */
     void refused(String address, ConnectFailure refusal, String why) {
         at(address).ifPresent(seed -> {
             switch (refusal) {
@@ -260,10 +260,10 @@ public final class Seeds {
         boolean isNext = retained > 0
                 ? others().size() + 1 >= quorum
                 : isFirst() && founder().isEmpty();
-        // Who may have newer state is known by name. A silent seed does not count then.
+        // The nodes that may have newer state are known by name, so a silent seed does not matter.
         boolean isFree = !there && holder.isEmpty() && (retained > 0 ? unheard.isEmpty() : !hidden && !declined);
         return switch (found) {
-            // Continuing with the state founds nothing.
+            // Continuing with retained state does not found a new group.
             case NEVER -> retained > 0 && isFree && isNext;
             case ALWAYS -> !there && holder.isEmpty();
             case AUTO -> isFree && isNext;
@@ -289,7 +289,7 @@ public final class Seeds {
                 .map(seed -> seed.id.get().name());
     }
 
-    /** Whether this node may found the group, if nobody has it. */
+    /** Whether this node may found the group if it does not exist. */
     boolean isFirst() {
         if (quorum > 0) {
             List<String> others = others();
@@ -301,8 +301,8 @@ public final class Seeds {
     }
 
     /**
-     * Whether this node founds the group if nobody has it, as an answer to another one. That one relies on a no for a while, so this node needs another round
-     * then.
+     * Answers another node that asks whether this node would found the group. The other node relies on a "no" for a
+     * while, so this node then needs another round.
      */
     public boolean founds() {
         boolean first = quorum == 0 && isFirst();

@@ -7,7 +7,7 @@ import org.consort.spi.Slab;
 /** Protocol frames that arrived before this member has started the machine of their epoch: their sender is ahead. Group's thread. */
 public final class EarlyFrames {
 
-    /** Takes a frame; the slab is borrowed. */
+    /** Receives a frame; the slab is borrowed. */
     public interface Taker {
         void take(FrameOrigin frame, Slab slab, int offset, int length);
     }
@@ -32,7 +32,9 @@ public final class EarlyFrames {
         return true;
     }
 
-    /** Hands over all frames in the order of their arrival; those that are still early come back through {@link #add}. */
+    /**
+     * Passes on all frames in the order of their arrival; those that are still early come back through {@link #add}.
+     */
     public void replay(Taker to) {
         List<Early> waiting = List.copyOf(frames);
         frames.clear();

@@ -210,8 +210,8 @@ public final class Epochs {
     }
 
     /**
-     * Ends the current epoch and starts the next one behind this index, with those blocks of this member that the old epoch
-     * did not count. They keep their identity, so that a block that did count is removed as a duplicate.
+     * Ends the current epoch and starts the next one after this index, with those blocks of this member that the old
+     * epoch did not count. They keep their identity, so that a block that did count is removed as a duplicate.
      */
     public void advance(ResolvedStack stack, View view, long lastIndex, long nowNanos) {
         Epoch old = current();
@@ -227,7 +227,9 @@ public final class Epochs {
         pending.forEach(block -> block.slab().release());
     }
 
-    /** Creates the machine of the current epoch only now: it starts with the handover that its stand-in got. */
+    /**
+     * Creates the machine of the current epoch only now: it starts with the initial state that its stand-in received.
+     */
     public void resume(ResolvedStack stack, View view, long nowNanos) {
         Epoch standing = current();
         EpochStart epochStart = ((ProtocolStandIn.Machine) standing.machine()).handOver();
@@ -336,8 +338,8 @@ public final class Epochs {
     }
 
     /**
-     * The link to a member came up or broke on a network path. Tells all machines that use this path: members that have yet to end an old epoch need
-     * the old ones too.
+     * The link to a member came up or broke on a network path. Notifies all machines that use this path: members that
+     * have yet to end an old epoch need the old ones too.
      */
     public void link(MemberId peer, NetworkPath path, boolean up, long nowNanos) {
         for (Epoch old : retired) {
@@ -350,7 +352,10 @@ public final class Epochs {
         }
     }
 
-    /** The same for a path that no longer connects the members of the current view: for machines of past epochs, if there are any. */
+    /**
+     * Like {@link #link}, for a path that no longer connects the members of the current view: for machines of past
+     * epochs, if there are any.
+     */
     public void otherLink(MemberId peer, NetworkPath path, boolean up, long nowNanos) {
         if (!retired.isEmpty()) {
             link(peer, path, up, nowNanos);
@@ -380,12 +385,12 @@ public final class Epochs {
         each(machine -> machine.crashed(peer, nowNanos));
     }
 
-    /** A dead member has taken part in no decision without this one. */
+    /** A dead member did not take part in any decision without this member. */
     public void diedInContact(MemberId peer, long nowNanos) {
         each(machine -> machine.diedInContact(peer, nowNanos));
     }
 
-    /** A dead member had not entered the view that it is in. */
+    /** A dead member never entered the view that lists it. */
     public void neverEntered(MemberId peer, long nowNanos) {
         each(machine -> machine.neverEntered(peer, nowNanos));
     }

@@ -63,7 +63,7 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    /** Tells a machine that has just begun which links are up. {@link #replayEarly} has to follow. */
+    /** Reports to a machine that has just started which links are up. {@link #replayEarly} has to follow. */
     private void reportLinks(long now) {
         for (Peer peer : peers.members()) {
             if (peer.reportedUp) {
@@ -105,7 +105,7 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    /** Tells the machines what has changed about the other members. */
+    /** Reports changes of the other members' status to the machines. */
     public void reportPeers(long now) {
         while (context.phase() == Phase.MEMBER && peers.takeDirty()) {
             for (Peer peer : List.copyOf(peers.all())) {
@@ -140,7 +140,7 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    /** Hands the blocks that wait to the protocol, for as long as it accepts them. */
+    /** Submits the waiting blocks to the protocol, as long as it accepts them. */
     public void submitWaiting(View view) {
         Protocol protocol = epochs.machine();
         // A machine whose epoch has ended would take blocks that belong to the next one.

@@ -13,7 +13,7 @@ import org.consort.spi.Settings;
 /** Checks whether a group could run on a stack at this node, with the protocols that are installed here. */
 public final class StackValidator {
 
-    /** Up to so many wrong letters count as a typing error; more make it another name. */
+    /** The largest number of wrong letters that still counts as a typing error. */
     private static final int MISTYPED = 2;
 
     private final GroupModules modules;

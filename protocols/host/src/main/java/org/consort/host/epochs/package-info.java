@@ -1,4 +1,10 @@
-/** The sequence of protocol machines that order one log. */
+/**
+ * Runs the protocol instances that order one log, one for each epoch, and passes frames, blocks and failure events to
+ * them. Also holds the replicated vote on the next stack.
+ *
+ * <p>Read {@link org.consort.host.epochs.Epochs} first, then {@link org.consort.host.epochs.ProtocolDriver}. Everything
+ * runs on the group's thread.
+ */
 @NullMarked
 package org.consort.host.epochs;
 

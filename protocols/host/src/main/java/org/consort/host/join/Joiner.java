@@ -100,7 +100,7 @@ public final class Joiner {
 
     // ---- 1. search
 
-    /** Called at every tick while this node is no member, and when a link comes up. */
+    /** Called at every tick while this node is not a member, and when a link comes up. */
     public void tick(long nowNanos) {
         if (recovery.isReading() || crashReports.isReading()) {
             return;
@@ -115,13 +115,13 @@ public final class Joiner {
         }
     }
 
-    /** A node was met at an address. */
+    /** A node was reached at an address. */
     public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
         search.greeted(path, address, id, nowNanos);
         askNext(nowNanos);
     }
 
-    /** Nobody was met at an address. */
+    /** No node was reached at an address. */
     public void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
         search.refused(address, refusal, why);
         if (refusal == ChannelHandler.ConnectFailure.DENIED
@@ -135,7 +135,7 @@ public final class Joiner {
     public void heard(Peer from, Heartbeat heartbeat, long nowNanos) {
         receiverFrom(from.id).ifPresent(coming -> coming.heard(nowNanos));
         if (heartbeat.member() && !from.address.isEmpty()) {
-            // Members look for the group's seeds. So this node finds a group in which none of its own seeds is.
+            // Members contact the group's seeds. So this node can find a group that contains none of its own seeds.
             search.learn(from.path.address(from.address).seenFrom(state.mainPath().transport));
         }
     }
@@ -243,7 +243,7 @@ public final class Joiner {
         return Optional.ofNullable(receiver);
     }
 
-    /** The same, if this node is its sponsor. */
+    /** Like {@link #receiver}, but only if the given node is the sponsor. */
     public Optional<StateReceiver> receiverFrom(MemberId sponsor) {
         return receiver().filter(coming -> context.phase() == Phase.JOINING && coming.sponsor.equals(sponsor));
     }
@@ -255,7 +255,7 @@ public final class Joiner {
                 .or(state::otherTransport);
     }
 
-    /** Whether another thread works on the models. */
+    /** Whether another thread is restoring the models. */
     public boolean isRestoring() {
         return retainedRestart.isRestoring() || receiver != null && receiver.isRestoring();
     }
@@ -312,8 +312,8 @@ public final class Joiner {
     }
 
     /**
-     * Nobody was met on this network path, and a node denied this one: the next incarnation tries the next security level that this node
-     * has the keys for. Each level gets its turn only now and then, since the keys may be wrong.
+     * No node was reached on this network path, and one denied access: the next incarnation tries the next security
+     * level that this node has the keys for. Each level is tried only occasionally, since the keys may be wrong.
      */
     private void tryOtherLevel() {
         Optional<String> next = context.security().nextAfter(state.mainPath().transport);
@@ -330,7 +330,7 @@ public final class Joiner {
         denied = Optional.empty();
     }
 
-    /** Why this node can't know who may have the group's state, and founds no group; empty if it can. */
+    /** Why this node can't know who may have the group's state, and so does not found a group; empty if it can. */
     private String whyNotFound() {
         if (context.settings().found() == HostSettings.Found.ALWAYS) {
             return "";
@@ -348,7 +348,7 @@ public final class Joiner {
                 + " the state that they may have, move " + recovery.directory() + " away";
     }
 
-    /** Whether this node founds the group if nobody has it. */
+    /** Whether this node founds the group if it does not exist. */
     private boolean founds() {
         return context.settings().found() != HostSettings.Found.NEVER
                 && whyNotFound().isEmpty()
@@ -361,7 +361,7 @@ public final class Joiner {
         return receiver == null && retainedRestart.forceRetained(wanted, how, outcome);
     }
 
-    /** The answer to another node that asks to join while this one is no member either. */
+    /** The answer to another node that asks to join while this one is not a member either. */
     JoinResponse notInGroup(JoinRequest request) {
         return new JoinResponse(
                 founds() ? JoinResponse.Verdict.FOUNDS : JoinResponse.Verdict.NOT_IN,
@@ -403,7 +403,7 @@ public final class Joiner {
         if (coming != null) {
             coming.close();
             if (coming.hasState() && state.view().size() <= 2) {
-                // Perhaps nobody else has it any more.
+                // This node may have the only remaining copy of the state.
                 state.retained().retain(state, state.view().line());
             }
         }

@@ -59,7 +59,7 @@ final class RetainedStateRestart {
         this.redirect = redirect;
     }
 
-    /** Whether another thread works on the models. */
+    /** Whether another thread is restoring the models. */
     boolean isRestoring() {
         return restoring;
     }

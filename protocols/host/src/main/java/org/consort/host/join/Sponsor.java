@@ -121,7 +121,8 @@ public final class Sponsor implements MembershipListener {
     }
 
     private boolean isElsewhere(JoinRequest request, NetworkPath path) {
-        // A node with the log of another group would move there in vain, return to where its log says, and begin again.
+        // A node with another group's log would move to that transport, return to the one that its log names, and
+        // repeat this forever.
         return context.phase() == Phase.MEMBER
                 && admission.otherLog(request).isEmpty()
                 && (path != state.mainPath() || !request.joiner().addresses().containsKey(path.transport));
@@ -327,7 +328,9 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
-    /** A transfer can follow the log through a vote, but not to another transport or past a forced change. */
+    /**
+     * A transfer can follow the log across a voted stack change, but not to another transport or past a forced change.
+     */
     @Override
     public void epochBegan(View view, Cause cause) {
         if (cause != Cause.VOTED) {
@@ -346,7 +349,7 @@ public final class Sponsor implements MembershipListener {
         context.statusChanged();
     }
 
-    /** Why nobody can join here; empty if that is possible. */
+    /** Why no node can join through this member; empty if nodes can. */
     public String warning() {
         return failure;
     }

@@ -44,7 +44,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(StateReceiver.class);
 
     private static final int READY_LAG_BYTES = 1 << 18;
-    /** Stands for the number of a transfer that has not begun. */
+    /** The transfer number before a transfer has started. */
     static final long NO_TRANSFER = 0;
 
     private static final long EARLY_LIMIT_BYTES = 1L << 26;
@@ -136,7 +136,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** A chunk came. */
+    /** A chunk has arrived. */
     public void chunk(ByteReader in, Slab slab) {
         long number = in.getLong();
         long offset = in.getLong();
@@ -206,12 +206,12 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         tick(context.now());
     }
 
-    /** True while another thread works on the models. */
+    /** True while another thread is restoring the models. */
     boolean isRestoring() {
         return restoring;
     }
 
-    /** Whether this node has the group's state, as it was not long ago. */
+    /** Whether this node has a recent copy of the group's state. */
     boolean hasState() {
         return head.isPresent();
     }
@@ -260,7 +260,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** A protocol frame came before this member's machine began: a member is ahead of this one's sponsor. */
+    /** A protocol frame arrived before this member's machine started: another member is ahead of the sponsor. */
     public void early(FrameOrigin frame, Slab slab, int offset, int length) {
         if (!saidReady) {
             return;
@@ -355,7 +355,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** Since when only the view with this node in it is missing; {@link Long#MAX_VALUE} if something else is. */
+    /**
+     * Since when this node has been waiting only for the view that includes it; {@link Long#MAX_VALUE} if it is waiting
+     * for something else.
+     */
     public long readySinceNanos() {
         return readySinceNanos;
     }

@@ -28,7 +28,7 @@ final class StateSender {
 
     private static final long TAIL_MEMORY_BYTES = 1L << 26;
 
-    /** A joiner may be so far behind when it is admitted. The group waits for about so long then. */
+    /** How far a joiner may lag when it is admitted. The group then waits for about this long. */
     private static final long DELAY_LIMIT_NANOS = 100_000_000L;
 
     final Member joiner;
@@ -87,7 +87,7 @@ final class StateSender {
         return sent;
     }
 
-    /** Takes a snapshot of the current state, and has it written. */
+    /** Takes a snapshot of the current state, and writes it in the background. */
     void begin() {
         GroupSnapshot snapshot = state.snapshot();
         Spool spool = new Spool(context.environment().dataDirectory());
@@ -130,8 +130,8 @@ final class StateSender {
     }
 
     /**
-     * Whether the joiner follows the log closely: it confirmed what there was a moment ago. Its own opinion does not count, since it knows
-     * only what has arrived over a link that may be slow.
+     * Whether the joiner follows the log closely: it has confirmed what the log contained a moment ago. The joiner
+     * can't judge this, since it knows only what has arrived over a link that may be slow.
      */
     boolean hasCaughtUp(long nowNanos) {
         boolean hasAll = stream.isSpooled() && stream.confirmed() == stream.end();
@@ -144,7 +144,7 @@ final class StateSender {
         }
     }
 
-    /** The view that has the joiner in it is the last it gets from its sponsor. */
+    /** The view that includes the joiner is the last record that it gets from its sponsor. */
     void view(View view, byte[] bytes) {
         if (!admitted) {
             stream.append(bytes);

@@ -53,7 +53,7 @@ public final class DeliveryTask implements Runnable {
         this.inLog = level == Delivery.ATOMIC;
     }
 
-    /** The block is this member's own: these wait for their outcomes, by position in the block. */
+    /** This member submitted the block: these submissions wait for their outcomes, by position in the block. */
     public void answers(@Nullable Submission<?>[] waiting) {
         futures = waiting;
     }

@@ -153,7 +153,7 @@ public final class GroupSnapshot {
     /**
      * Restores the models from a snapshot. Transfer executor, while nothing else uses the models.
      *
-     * @throws IOException if the bytes make no sense
+     * @throws IOException if the snapshot is malformed
      */
     public static Head restore(Spool spool, StateMachines models) throws IOException {
         try (InputStream in = new BufferedInputStream(spool.open(), 1 << 16)) {
@@ -185,7 +185,7 @@ public final class GroupSnapshot {
         }
     }
 
-    /** The same from any stream. */
+    /** Restores the models from any stream. */
     public static Head restore(InputStream in, StateMachines models) throws IOException {
         try {
             InputStream headPart = StreamFraming.from(in);

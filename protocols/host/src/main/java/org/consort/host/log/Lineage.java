@@ -28,12 +28,12 @@ public final class Lineage {
         return origin;
     }
 
-    /** How many entries of users the group has ordered. */
+    /** How many user entries the group has ordered. */
     public long entries() {
         return entries;
     }
 
-    /** An entry of a user was applied. */
+    /** A user entry was applied. */
     public void applied() {
         entries++;
     }
@@ -49,14 +49,14 @@ public final class Lineage {
     }
 
     /**
-     * A bit for each of the last 64 views, the lowest for the present one: 1 if at most half of the members of the view before went on to it, because
-     * the others had left or were taken for dead.
+     * A bit for each of the last 64 views, the lowest for the current one: 1 if it has at most half of the members of
+     * the previous view, because the others had left or were presumed dead.
      */
     public long minorities() {
         return minorities;
     }
 
-    /** The group went on from one view to the next. */
+    /** The group has changed from one view to the next. */
     public void install(View from, View view) {
         long last = digestAt(view.number() - 1);
         long stayed = from.members().stream().filter(m -> view.contains(m.id())).count();
@@ -97,7 +97,7 @@ public final class Lineage {
         }
     }
 
-    /** Takes over what was written. */
+    /** Replaces this lineage with one that is read. */
     public void read(ByteReader in) {
         origin = in.getLong();
         entries = in.getLong();

@@ -121,7 +121,7 @@ public final class LogApplier {
         enter(at);
     }
 
-    /** The log has a view here. */
+    /** Applies a view at this position of the log. */
     public void install(View next) {
         InvariantViolation.check(next.index() == lastIndex + 1, "a view at %d after entry %d", next.index(), lastIndex);
         lastIndex = next.index();

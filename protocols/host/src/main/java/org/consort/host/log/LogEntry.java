@@ -18,14 +18,14 @@ public final class LogEntry implements Entry {
     private int offset;
     private int length;
 
-    /** Shows entries of this origin from now on. */
+    /** Sets the origin of the following entries. */
     public void from(Member member, boolean isLocal, long inEpoch) {
         origin = member;
         local = isLocal;
         epoch = inEpoch;
     }
 
-    /** Shows this entry. */
+    /** Points this object at an entry. */
     public LogEntry at(long entryIndex, Slab in, int payloadOffset, int payloadLength) {
         index = entryIndex;
         slab = in;

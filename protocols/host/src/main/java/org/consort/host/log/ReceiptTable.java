@@ -25,7 +25,7 @@ final class ReceiptTable {
         return row < 0 ? Optional.empty() : Optional.of(new Receipt(rows[ROW * row + 2], rows[ROW * row + 3]));
     }
 
-    /** Adds one that is not there. */
+    /** Adds a receipt whose hash is not in the table yet. */
     void add(long high, long low, Receipt receipt) {
         if (ROW * size == rows.length) {
             grow();

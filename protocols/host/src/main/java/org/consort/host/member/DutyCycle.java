@@ -5,8 +5,8 @@ import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.runtime.InvariantViolation;
 
 /**
- * The rhythm of the group's thread. It handles frames and events as they arrive. At the end of each burst it sends everything that waits
- * together, and sets the timer. Nothing in it blocks.
+ * The event loop of the group's thread. It handles frames and events as they arrive. At the end of each burst it sends
+ * everything that waits together, and sets the timer. Nothing in it blocks.
  */
 final class DutyCycle {
 

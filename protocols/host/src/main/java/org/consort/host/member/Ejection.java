@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes members that a model ejects. An ejected member leaves gracefully as soon as it knows, so that the others need no quorum without
- * it and lose nothing that only it holds. Then it rejoins with the group's state. The others give it {@code leave.timeout.ms} to do so.
- * After that they treat it as gone until it is, since it may be unable to apply the entry that ejects it. Group's thread.
+ * Removes members that a model ejects. An ejected member leaves gracefully as soon as it knows, so that the others need
+ * no quorum without it and lose nothing that only it holds. Then it rejoins with the group's state. The others give it
+ * {@code leave.timeout.ms} to do so. After that they suspect it until it has left the view, since it may be unable to
+ * apply the entry that ejects it. Group's thread.
  *
  * <p>Meanwhile its state can't be trusted: it takes no submissions, answers no votes, and sponsors no joiners.
  */

@@ -12,7 +12,7 @@ import org.consort.host.storage.LogStorage;
 import org.consort.host.update.ProtocolBundleUpdate;
 import org.consort.host.wire.Heartbeat;
 
-/** Releases what past epochs have left, once no member needs it any more. Group's thread. */
+/** Releases what past epochs have left behind, once no member needs it any more. Group's thread. */
 final class EpochCleanup implements MembershipListener {
 
     private final MemberContext context;

@@ -24,7 +24,7 @@ final class FrameDispatcher {
     /** One of the host's own frames. It is borrowed. */
     record Received(MemberId from, NetworkPath path, ByteReader body, Slab slab, long nowNanos) {}
 
-    /** Handles the frames of a node that this member is in touch with. */
+    /** Handles the frames of a node that this member is connected to. */
     interface PeerHandler {
         void handle(Peer from, ByteReader body, long nowNanos);
     }

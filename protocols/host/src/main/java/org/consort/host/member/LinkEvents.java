@@ -17,7 +17,10 @@ import org.consort.spi.transport.CrashEvidence;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies what a channel reports about its links to the {@link Peers}, and tells the parts that wait for a link. Group's thread. */
+/**
+ * Applies what a channel reports about its links to the {@link Peers}, and notifies the parts that wait for a link.
+ * Group's thread.
+ */
 final class LinkEvents {
     private static final Logger LOG = LoggerFactory.getLogger(LinkEvents.class);
 
@@ -61,7 +64,7 @@ final class LinkEvents {
         }
         known.outUp = true;
         known.refuses = false;
-        // It is alive after all. If it is no member, no protocol was told of a crash.
+        // It is alive after all. If it is not a member, no crash was reported to a protocol.
         known.crashed &= known.member;
         transportUpdate.linked(peer);
         peers.touch();
@@ -89,7 +92,9 @@ final class LinkEvents {
         }
     }
 
-    /** The channel has evidence of a crash. Returns true if that is news, and has to be handled as a {@link PeerLoss}. */
+    /**
+     * The channel has evidence of a crash. Returns true if that is new, and has to be handled as a {@link PeerLoss}.
+     */
     boolean isNewCrash(MemberId peer, NetworkPath on, CrashEvidence evidence) {
         Peer known = context.phase() == Phase.OVER ? null : peers.find(peer);
         if (known == null || !known.away) {
@@ -133,7 +138,7 @@ final class LinkEvents {
         peers.touch();
     }
 
-    /** A node was met at an address. */
+    /** A node was reached at an address. */
     void greeted(String address, MemberId peer, NetworkPath on) {
         if (context.phase() == Phase.JOINING) {
             joiner.greeted(on, address, peer, context.now());
@@ -142,7 +147,7 @@ final class LinkEvents {
         }
     }
 
-    /** Nobody was met at an address. */
+    /** No node was reached at an address. */
     void refused(String address, ChannelHandler.ConnectFailure refusal, String why, NetworkPath on) {
         if (context.phase() == Phase.JOINING) {
             joiner.refused(on.address(address), refusal, why, context.now());

@@ -443,8 +443,8 @@ public final class LocalMember {
     }
 
     /**
-     * Tells the others that this member ends, unless they know, and remembers who they are. Returns true if this member has left the group, and nobody
-     * waits for it.
+     * Announces to the others that this member ends, unless they know already, and remembers who they are. Returns true
+     * if this member has left the group, and nobody waits for it.
      */
     private boolean announceEnd(End end, String why) {
         if (end == End.FAILED) {

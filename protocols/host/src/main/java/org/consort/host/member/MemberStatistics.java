@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this member knows of the others: how each is by its own report, the state of the links with it, and why members have left. So any
- * one member can show the whole group. Group's thread, except for {@link #describe}.
+ * What this member knows of the others: the status that each reports, the state of the links with it, and why members
+ * have left. So any one member can show the whole group. Group's thread, except for {@link #describe}.
  */
 final class MemberStatistics implements MembershipListener {
 
@@ -181,7 +181,9 @@ final class MemberStatistics implements MembershipListener {
         shown = all;
     }
 
-    /** A member that leaves gracefully says goodbye on its links, so that its closed port is no evidence of a crash. */
+    /**
+     * A member that leaves gracefully says goodbye on its links, so that its closed port is not evidence of a crash.
+     */
     private static String whyGone(Peer peer) {
         if (peer.ejectedFromNanos != Long.MAX_VALUE) {
             return "ejected";

@@ -14,7 +14,10 @@ import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
 
-/** Derives what users see, the {@link GroupStatus}, from the changes of the membership and from the warnings of the parts. Group's thread. */
+/**
+ * Derives what users see, the {@link org.consort.host.context.GroupStatus}, from the changes of the membership and from
+ * the warnings of the parts. Group's thread.
+ */
 final class StatusReporter implements MembershipListener {
 
     private final MemberContext context;

@@ -40,15 +40,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the others what they have to know if this member dies, see {@link CrashReport}. When only the process dies, the {@link CrashReporter} sends
- * the report. When the whole machine does, the node sends it when it is back: it is on disk with this member's last view. Group's thread.
+ * Makes sure that the others learn what they need to know if this member dies; see {@link CrashReport}. When only the
+ * process dies, the {@link CrashReporter} sends the report. When the whole machine does, the node sends it when it is
+ * back: it is on disk with this member's last view. Group's thread.
  */
 public final class CrashReports implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(CrashReports.class);
     private static final int EARLY_LIMIT = 64;
     private static final long RETRY_NANOS = 1_000_000_000L;
-    /** Much shorter than any certificate is valid after its replacement is there. */
+    /** Much shorter than the time for which a certificate stays valid after it was replaced. */
     private static final long RENEWAL_NANOS = 600_000_000_000L;
 
     private final MemberContext context;
@@ -65,7 +66,10 @@ public final class CrashReports implements MembershipListener {
     private final Set<MemberId> leftOut = new HashSet<>();
     private Set<MemberId> recordedLeftOut = Set.of();
     private Set<MemberId> recordedMissing = Set.of();
-    /** Of nodes that are in no view yet. They may have ended while they were admitted, and are then in the next one. */
+    /**
+     * Reports of nodes that are not in a view yet. They may have ended while they were being admitted, and are then in
+     * the next view.
+     */
     private final Map<MemberId, CrashReport> early = new LinkedHashMap<>();
 
     private long number;
@@ -260,7 +264,7 @@ public final class CrashReports implements MembershipListener {
     }
 
     private void accept(CrashReport report, long nowNanos) {
-        // It may be about to join again: the next view that is written has it, or its name is gone from there.
+        // The node may be about to rejoin: the next view that is written either includes it, or no longer has its name.
         if (!report.isRetained() && state.missing().crashed(report.member()) && context.phase() == Phase.MEMBER) {
             write();
         }
@@ -344,7 +348,9 @@ public final class CrashReports implements MembershipListener {
         entered(view);
     }
 
-    /** This member is in another view, or in another epoch. A dead member that was ahead of it may be so no more. */
+    /**
+     * This member is in another view, or in another epoch. A dead member that was ahead of it may no longer be ahead.
+     */
     private void entered(View view) {
         if (view.number() != number) {
             number = view.number();
@@ -463,7 +469,7 @@ public final class CrashReports implements MembershipListener {
         return addresses;
     }
 
-    /** If this fails, nothing is sent that is out of date. */
+    /** If this fails, no outdated report is sent. */
     private void report(Update update) {
         try {
             if (update.addresses().isEmpty() || update.message().length == 0) {
@@ -554,7 +560,8 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * This member is about to end, although its process continues: tells the others what they would have to know after a crash.
+     * This member is about to end, although its process continues: sends the others what they would need to know after
+     * a crash.
      *
      * @param agreed whether they have a view without it, so that none waits for this
      */

@@ -82,7 +82,7 @@ public final class Heartbeats implements MembershipListener {
             return Heartbeat.ofJoiner();
         }
         View view = state.view();
-        // Members that this one takes for gone don't count when two lines compare their sizes.
+        // Members that this one suspects don't count when two lines compare their sizes.
         long now = context.now();
         long gone = peers.members().stream()
                 .filter(member -> member.crashed || suspicions.suspects(member, now))

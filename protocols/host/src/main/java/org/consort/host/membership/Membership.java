@@ -174,7 +174,7 @@ public final class Membership {
 
     // ---- later epochs
 
-    /** Stops the protocol, and starts that of the current stack behind the last entry, in the current view. */
+    /** Stops the protocol, and starts that of the current stack after the last entry, in the current view. */
     public void beginEpoch(Cause cause, long nowNanos) {
         epochs.advance(state.stack(), state.view(), state.lastIndex(), nowNanos);
         for (MembershipListener listener : listeners) {
@@ -223,8 +223,8 @@ public final class Membership {
     // ---- the end
 
     /**
-     * Ends this member without the protocol. The others are told that this incarnation is over for good, which is as good as proof of a
-     * crash. The only member of a view stays, since the group's state would be lost with it.
+     * Ends this member without the protocol. The others learn that this incarnation has ended permanently, which is as
+     * good as proof of a crash. The only member of a view stays, since the group's state would be lost with it.
      */
     public void endUnlessAlone(String why) {
         if (context.phase() == Phase.MEMBER && state.view().size() == 1) {

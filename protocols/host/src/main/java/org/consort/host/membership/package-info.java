@@ -1,5 +1,6 @@
 /**
- * Changes of the view and of the epoch, heartbeats, and crash reports.
+ * Installs views and starts epochs, and publishes these changes to the other parts of the member. Also sends heartbeats
+ * and crash reports.
  *
  * <p>Read {@link org.consort.host.membership.Membership} first.
  */

@@ -37,7 +37,7 @@ public final class DivergenceRecorder implements MembershipListener {
     public void joined(View view, Arrival how) {
         state.retained().drop(view, state.lineage());
         if (how == Arrival.FOUNDED && context.settings().found() == HostSettings.Found.ALWAYS) {
-            // A silent seed may hide the group: what is ordered here may have to give way to it.
+            // A silent seed may have the group. Then this side may have to yield, and give up what it has ordered.
             divergence.fork(view, true);
         } else if (how == Arrival.RETAINED) {
             divergence.fork(view, false);

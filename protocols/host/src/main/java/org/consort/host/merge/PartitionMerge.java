@@ -106,18 +106,19 @@ public final class PartitionMerge implements MembershipListener {
         } else if (theirs.number() > ours.number()) {
             leftBehind(from, theirs, nowNanos);
         } else if (isNews && theirs.number() < ours.number()) {
-            // It can only tell that it was left behind when it knows that both have the same history.
+            // This member can only conclude that it was left behind once it knows that both have the same history.
             sendHeartbeat(from, nowNanos);
         }
     }
 
-    /** Whether one of both views follows the other. */
+    /** Whether one of the two views follows the other. */
     private boolean isSameSide(Heartbeat theirs) {
         return theirs.line() == state.view().line() && !isForked(theirs);
     }
 
     /**
-     * Whether two sides with the same line went apart, since each took the other for proven dead: some view that both know by its number is not the same.
+     * Whether two sides with the same line have diverged, because each considered the other proven dead: they have
+     * different views with the same number.
      */
     private boolean isForked(Heartbeat theirs) {
         Lineage lineage = state.lineage();
@@ -130,7 +131,10 @@ public final class PartitionMerge implements MembershipListener {
         return digest != Lineage.UNKNOWN && other != Lineage.UNKNOWN && digest != other;
     }
 
-    /** The group goes on with that member, and with the others of this view that go there, too. They may fail before this node has the group's state. */
+    /**
+     * The group continues with that member, and with the other members of this view that move to its side. They may
+     * fail before this node has the group's state.
+     */
     private void prepareToYield(Peer other, Heartbeat theirs) {
         state.retained().retain(state, theirs.line());
         List<String> names = new ArrayList<>(state.otherNames());
@@ -138,7 +142,7 @@ public final class PartitionMerge implements MembershipListener {
         context.notes().wasWith(names);
     }
 
-    /** The group went on without this member. */
+    /** The group has continued without this member. */
     private void leftBehind(Peer from, Heartbeat theirs, long nowNanos) {
         if (theirs.history().receiversNumber() != state.view().number()) {
             // The other side has to know this member's last view before it can tell whether both have the same history.
@@ -186,8 +190,8 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * Whether the other side is a separate group to which this one must not yield: both have entries, and no operator forced one over the other. A
-     * member with a log on disk would not be let in there anyway.
+     * Whether the other side is a separate group to which this one must not yield: both have entries, and no operator
+     * forced one over the other. A member with a log on disk would not be admitted there anyway.
      */
     private boolean isForeign(Peer from, Heartbeat theirs) {
         Heartbeat ours = ours(from);
@@ -196,7 +200,7 @@ public final class PartitionMerge implements MembershipListener {
                 && (state.isDurable() || ours.hasEntries() && theirs.hasEntries());
     }
 
-    /** A node does not let this one in. If this member is blocked, that may be why. */
+    /** A node denies access to this one. If this member is blocked, that may be the reason. */
     public void denied(String address, String why, long nowNanos) {
         deniedUntilNanos = nowNanos + 2 * PROBE_FACTOR * suspicionNanos;
         denial = "the node at " + address + " denies access to this node (" + why
@@ -204,7 +208,7 @@ public final class PartitionMerge implements MembershipListener {
         context.statusChanged();
     }
 
-    /** Why another node does not let this one in; empty if none has said so lately. */
+    /** Why another node denies access to this one; empty if none has done so recently. */
     public String denial() {
         return context.now() < deniedUntilNanos ? denial : "";
     }
@@ -302,8 +306,8 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * Members fell out of the view. Something between them and this member may have refused connections, so that they seem to be dead: looks for them for a
-     * while.
+     * Members were removed from the view. Something between them and this member may have refused connections, so that
+     * they seem to be dead: looks for them for a while.
      */
     @Override
     public void viewInstalled(View view, View before, List<String> names) {
@@ -352,7 +356,7 @@ public final class PartitionMerge implements MembershipListener {
         peers.lease(id, path, address, nowNanos + 2 * suspicionNanos);
     }
 
-    /** A link to a node that isn't a member is up. That node has to link back before it can answer. */
+    /** A link to a node that isn't a member is up. That node has to connect back before it can answer. */
     public void linked(Peer peer, long nowNanos) {
         sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path.address), nowNanos);
         sender.send(peer.id, FrameKind.HEARTBEAT, heartbeats.to(peer).write(new ByteWriter()), nowNanos);
@@ -380,7 +384,10 @@ public final class PartitionMerge implements MembershipListener {
         }
     }
 
-    /** The others have formed a view without this member. They may have closed their links to it, and have to link back to tell it. */
+    /**
+     * The others have formed a view without this member. They may have closed their links to it, and have to connect
+     * back to inform it.
+     */
     private void approachMembers(long nowNanos) {
         for (Peer peer : peers.members()) {
             if (peer.outUp) {

@@ -1,5 +1,6 @@
 /**
- * Merges the sides of a network partition, and keeps what only the side that yields has ordered.
+ * Resolves a network partition: one side yields and rejoins. The entries that only this side has ordered are saved in a
+ * divergence file.
  *
  * <p>Read {@link org.consort.host.merge.PartitionMerge} first.
  */

@@ -15,7 +15,7 @@ public final class GroupCounters {
         BYTES,
         DUPLICATES_REMOVED,
         FRAMES_BAD,
-        /** Frames that came over a protected link and were not sealed by its other end. */
+        /** Frames that came over a protected link and failed authentication. */
         FRAMES_FORGED,
         FRAMES_EARLY_LOST,
         BLOCKS_BAD,
@@ -24,9 +24,9 @@ public final class GroupCounters {
         COMPLAINTS,
         TRANSFERS_SENT,
         TRANSFERS_RECEIVED,
-        /** Bytes of group state, and of the log behind it, that went to joiners. */
+        /** Bytes of group state, and of the log after it, that went to joiners. */
         TRANSFER_SENT_BYTES,
-        /** The same, from sponsors. */
+        /** Bytes of group state, and of the log after it, that came from sponsors. */
         TRANSFER_RECEIVED_BYTES,
         /** How often the member that orders the log has changed, checked once a second. */
         LEADER_CHANGES,

@@ -1,4 +1,9 @@
-/** What a group counts and times, across incarnations, and its events for Java Flight Recorder. */
+/**
+ * The counters and histograms of a group, and its events for Java Flight Recorder. The counters outlive the
+ * incarnations of the member.
+ *
+ * <p>Read {@link org.consort.host.metrics.GroupCounters} first.
+ */
 @NullMarked
 package org.consort.host.metrics;
 

@@ -15,8 +15,8 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * A group's models as users hold them, for as long as they hold the group: incarnations of the member, and versions of models, come and go behind
- * them. Any thread.
+ * The APIs of a group's models. They stay valid for as long as the group exists, across incarnations of the member and
+ * versions of the models. Any thread.
  */
 public final class GroupModels {
 
@@ -39,7 +39,7 @@ public final class GroupModels {
         return new GroupModels(slots);
     }
 
-    /** What users get for a type. */
+    /** The API object of this type. */
     public Optional<Object> api(Class<?> type) {
         return slots.stream()
                 .filter(slot -> slot.type().equals(type))
@@ -47,7 +47,7 @@ public final class GroupModels {
                 .findFirst();
     }
 
-    /** What users get, by type. */
+    /** The API objects, by type. */
     public Map<Class<?>, Object> apis() {
         Map<Class<?>, Object> all = new LinkedHashMap<>();
         slots.forEach(slot -> all.put(slot.type(), slot.api()));

@@ -81,7 +81,7 @@ public final class ModelProxy implements InvocationHandler {
         return type.isInterface() ? Optional.of(new ModelProxy(name, type, api)) : Optional.empty();
     }
 
-    /** What users hold. */
+    /** The proxy object that users hold. */
     public Object proxy() {
         return proxy;
     }

@@ -65,7 +65,7 @@ public final class ModelSlot {
         return Entries.hash(name);
     }
 
-    /** What users hold. */
+    /** The API object that users hold. */
     synchronized Object api() {
         return proxy.map(ModelProxy::proxy).orElse(api);
     }
@@ -79,7 +79,7 @@ public final class ModelSlot {
         return factory.isPresent() && factory.get() == module;
     }
 
-    /** Whether another version can take over: users hold objects of this very type. */
+    /** Whether another version can take over: its API must have exactly the type that users hold. */
     public boolean suits(ModelFactory next) {
         return next.name().equals(name) && next.type().equals(type);
     }

@@ -22,7 +22,7 @@ public final class ModelStandIn implements StateMachine {
     private static final long LIMIT_BYTES = 1L << 24;
     private static final int EVENT_BYTES = 128;
 
-    /** Something that the log, or another member, has for the machine. */
+    /** An event for the machine, from the log or from another member. */
     private interface Event {
         void to(StateMachine machine);
     }
@@ -32,7 +32,7 @@ public final class ModelStandIn implements StateMachine {
     private long bytes;
     private boolean full;
 
-    /** @param overflow called once, if more comes than can be buffered: then the next machine can't catch up any more */
+    /** @param overflow called once, if more arrives than can be buffered: then the next machine can't catch up any more */
     public ModelStandIn(Runnable overflow) {
         this.overflow = overflow;
     }
@@ -47,7 +47,7 @@ public final class ModelStandIn implements StateMachine {
         }
     }
 
-    /** Copies an entry and its payload, which the original only lends. */
+    /** Copies an entry and its payload, which are valid only during the call. */
     private static LogEntry copy(Entry entry, boolean local) {
         byte[] payload = new byte[entry.length()];
         entry.payload().get(payload);

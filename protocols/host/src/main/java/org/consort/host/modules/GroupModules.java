@@ -40,7 +40,8 @@ public final class GroupModules {
      * The transport of this network path, at the path's security level. Opens the transport if it is not open yet, which
      * may take a while.
      *
-     * @throws IllegalArgumentException if there is no such transport, naming those that there are; or if this node can't provide the level
+     * @throws IllegalArgumentException if there is no such transport, with a list of the available ones; or if this
+     *     node can't provide the level
      * @throws java.io.UncheckedIOException if it cannot open
      */
     public ReplaceableTransport transport(String path) {
@@ -99,7 +100,10 @@ public final class GroupModules {
                 .toList();
     }
 
-    /** The models that this group carries, sorted by name. They are handed over once, so that nothing here refers to a version that is removed later. */
+    /**
+     * The models that this group has, sorted by name. They are returned only once, so that nothing here refers to a
+     * version that is removed later.
+     */
     public synchronized List<ModelFactory> takeAbstractions() {
         List<ModelFactory> all = abstractions;
         abstractions = List.of();
@@ -134,7 +138,7 @@ public final class GroupModules {
         givenUp.add(type);
     }
 
-    /** Whether a stand-in has the place of this type. */
+    /** Whether a stand-in currently replaces this type. */
     public boolean isAway(String type) {
         return seen.containsKey(type) && registry.protocol(type).isEmpty();
     }

@@ -11,7 +11,7 @@ import org.consort.spi.transport.TransportFactory;
  *
  * @param transports one of each type; a transport is opened when the first group asks for its type
  * @param protocols one of each type
- * @param abstractions models that every group of the node carries
+ * @param abstractions models that every group of the node has
  */
 public record HostModules(
         Collection<? extends TransportFactory> transports,

@@ -7,13 +7,13 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
-/** Where a node takes its modules from: fixed in a plain JVM, services that come and go in a container. Thread-safe. */
+/** The source of a node's modules: fixed in a plain JVM, services that come and go in a container. Thread-safe. */
 public interface ModuleRegistry {
 
     /**
      * The transport of this name; opens it if nothing has yet.
      *
-     * @throws IllegalArgumentException if there is none; names those that there are
+     * @throws IllegalArgumentException if there is none; the message lists the available ones
      * @throws java.io.UncheckedIOException if it cannot open
      */
     Transport transport(String name);

@@ -16,8 +16,8 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * Stands in for a protocol while its bundle is updated: a member may enter an epoch with it, and takes part in that epoch only when the
- * next version has come.
+ * Stands in for a protocol while its bundle is updated: a member may enter an epoch with it, and takes part in that
+ * epoch only once the next version is installed.
  *
  * @param type of the protocol that it stands in for
  * @param wire the wire version that the removed version used
@@ -34,8 +34,9 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
     }
 
     /**
-     * Keeps an epoch's handover for the next version. To members that have started the epoch, this one seems to do nothing: it has acknowledged
-     * nothing, so there is nothing that it could forget. The {@link org.consort.host.epochs.ProtocolDriver} keeps the frames for it.
+     * Keeps an epoch's initial state for the next version. To members that have started the epoch, this one seems to do
+     * nothing: it has acknowledged nothing, so there is nothing that it could forget. The {@link
+     * org.consort.host.epochs.ProtocolDriver} keeps the frames for it.
      */
     public static final class Machine implements Protocol {
 

@@ -10,7 +10,10 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
 
-/** The modules of a node in a plain JVM. A transport is opened when the first group asks for it, so that no port opens that nobody has named. */
+/**
+ * The modules of a node in a plain JVM. A transport is opened when the first group asks for it, so that unused
+ * transports open no ports.
+ */
 public final class StaticModuleRegistry implements ModuleRegistry {
 
     /** The setting that says what a transport is, if its name does not. */

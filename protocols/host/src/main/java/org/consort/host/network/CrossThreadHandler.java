@@ -29,8 +29,8 @@ public final class CrossThreadHandler implements ChannelHandler {
     private static final long LINK_LIMIT_BYTES = 4 << 20;
 
     /**
-     * Limit for the bytes that wait for the member's thread. Protocols bound what is under way to a member; more means that the member's thread does
-     * not run.
+     * Limit for the bytes that wait for the member's thread. Protocols bound what is in flight to a member; more means
+     * that the member's thread does not run.
      */
     private static final long HANDED_LIMIT_BYTES = 128 << 20;
 

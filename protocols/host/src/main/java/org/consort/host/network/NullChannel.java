@@ -6,7 +6,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.GroupThread;
 
-/** A channel for what needs one and does not use it. */
+/** A channel that does nothing, for code that requires a channel but never uses it. */
 public record NullChannel() implements Channel {
 
     @Override

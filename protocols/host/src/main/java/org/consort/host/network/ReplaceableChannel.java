@@ -78,7 +78,10 @@ public final class ReplaceableChannel extends ForwardingChannelHandler implement
         }
     }
 
-    /** The same for a channel whose thread is not the member's; it runs on the channel's thread. Completes when it is done. */
+    /**
+     * Like {@link #freeze}, for a channel whose thread is not the member's; it runs on the channel's thread. Completes
+     * when it is done.
+     */
     public CompletableFuture<Void> freezeSoon() {
         CompletableFuture<Void> frozen = new CompletableFuture<>();
         execute(() -> {

@@ -25,9 +25,9 @@ import org.consort.host.wire.Entries;
 import org.consort.spi.protocol.Protocol;
 
 /**
- * Answers reads that have to see all that the group has acknowledged. It asks the protocol for an index from which this member's state is
- * that new, or orders an entry if the protocol can't tell. All reads that wait at the end of a duty cycle share one request. No read waits
- * longer than {@code read.timeout.ms}.
+ * Answers reads that have to see all that the group has acknowledged. It asks the protocol for an index at which this
+ * member's state is recent enough, or orders an entry if the protocol can't provide one. All reads that wait at the end
+ * of a duty cycle share one request. No read waits longer than {@code read.timeout.ms}.
  */
 public final class LinearizableReads implements MembershipListener {
 
@@ -64,7 +64,7 @@ public final class LinearizableReads implements MembershipListener {
         this.timeoutNanos = context.settings().timing().readNanos();
     }
 
-    /** The same for users, answered on the callback thread. A rejection may be immediate. */
+    /** Like {@link #ask}, for users: it is answered on the callback thread. A rejection may be immediate. */
     public CompletableFuture<Outcome<Receipt>> point() {
         CompletableFuture<Outcome<Receipt>> future =
                 context.executors().callbacks().future();

@@ -108,14 +108,20 @@ public final class OrderingWatchdog {
                         + " can't end the previous epoch; look there for the reason";
     }
 
-    /** Whether submissions have waited for long, and nothing was ordered. Members that wait for slow callbacks or for a new view do not count. */
+    /**
+     * Whether submissions have waited for a long time, and nothing was ordered. Members that wait for slow callbacks or
+     * for a new view do not count.
+     */
     public boolean hasStopped(long nowNanos) {
         return nowNanos - deliveredNanos >= LIMIT_NANOS
                 && (submissions.waitsNanos() >= LIMIT_NANOS || nowNanos < waitElsewhereUntilNanos)
                 && !backpressure.isThrottled(nowNanos);
     }
 
-    /** Submissions wait for long at another member, which asks whether this one orders anything. */
+    /**
+     * Submissions have been waiting for a long time at another member, which asks whether this member is still
+     * ordering.
+     */
     public void waitElsewhere(long nowNanos) {
         waitElsewhereUntilNanos = nowNanos + LIMIT_NANOS;
     }

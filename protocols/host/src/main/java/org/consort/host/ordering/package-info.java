@@ -1,5 +1,6 @@
 /**
- * What a member asks of the ordering besides submissions: linearizable reads, votes, and backpressure. Also reports when nothing is ordered.
+ * Services that build on the protocol's ordering: linearizable reads, votes and backpressure. A watchdog reports when
+ * nothing is ordered.
  *
  * <p>Read {@link org.consort.host.ordering.LinearizableReads} first.
  */

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.service.metatype.AttributeDefinition;
 
 /**
- * One line of a form: text, or a list of texts.
+ * One field of a form: text, or a list of texts.
  *
  * @param key in the configuration
- * @param name for people
+ * @param name the display name
  * @param description what it does, in a sentence
  * @param byDefault the value that counts if none is given; empty if there is none
  * @param isList whether it takes several
@@ -29,12 +29,12 @@ record AttributeForm(
         return new AttributeForm(key, name, description, Optional.empty(), false, Map.of());
     }
 
-    /** Several texts. */
+    /** A list of texts. */
     static AttributeForm list(String key, String name, String description) {
         return new AttributeForm(key, name, description, Optional.empty(), true, Map.of());
     }
 
-    /** One of some; the first counts if none is given. */
+    /** A choice among options; the first is the default. */
     static AttributeForm choice(String key, String name, String description, Map<String, String> options) {
         return new AttributeForm(
                 key, name, description, Optional.of(options.keySet().iterator().next()), false, options);

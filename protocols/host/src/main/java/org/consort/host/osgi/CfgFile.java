@@ -9,7 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The text of a {@code .cfg} file, changed where it has to be: comments, order and all other lines stay as they are. */
+/**
+ * The text of a {@code .cfg} file. Changes affect only the lines that they must: comments, order and all other lines
+ * stay as they are.
+ */
 final class CfgFile {
 
     private static final Pattern SPECIAL_IN_KEY = Pattern.compile("[^!-~]|[=:#!\\\\]");

@@ -60,7 +60,7 @@ final class Configuration {
         return this;
     }
 
-    /** The same for keys without a dot in them. */
+    /** Like {@link #allow}, but checks only the keys without a dot. */
     void allowPlain(List<String> known) {
         Map<String, String> plain = new LinkedHashMap<>(values);
         plain.keySet().removeIf(key -> key.contains("."));
@@ -86,7 +86,7 @@ final class Configuration {
                 .toList();
     }
 
-    /** All but these. */
+    /** All entries except those with these keys. */
     Map<String, String> without(List<String> keys) {
         Map<String, String> rest = new LinkedHashMap<>(values);
         rest.keySet().removeAll(keys);

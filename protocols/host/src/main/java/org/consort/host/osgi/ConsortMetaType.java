@@ -59,7 +59,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
     /**
      * The form of a configuration.
      *
-     * @throws IllegalArgumentException if it is none of the host's
+     * @throws IllegalArgumentException if the PID is not one of the host's
      */
     @Override
     public ObjectClassDefinition getObjectClassDefinition(String pid, @Nullable String locale) {
@@ -99,7 +99,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
                         + " in the group's file in etc/.",
                 List.of(
                         AttributeForm.text("name", "Name", "Name of the group; letters, digits, '.', '_', '-'"),
-                        // Has the web console list groups by their names; it doesn't show this as a field.
+                        // Makes the web console list groups by name; it doesn't show this as a field.
                         AttributeForm.choice("webconsole.configurationFactory.nameHint", "", "", Map.of("{name}", "")),
                         AttributeForm.choice(
                                 "protocol",

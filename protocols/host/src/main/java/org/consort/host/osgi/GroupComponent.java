@@ -164,7 +164,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
         } catch (IllegalArgumentException | IllegalStateException e) {
             LOG.error("CONSORT-H701 group={} can't be joined: {}", settings().name(), e.getMessage());
         } catch (RuntimeException | LinkageError e) {
-            // A model failed, which may be of another vendor: this component and the other groups continue.
+            // A model failed, perhaps a third-party one: this component and the other groups continue.
             LOG.error("CONSORT-H701 group={} can't be joined", settings().name(), e);
         }
     }
@@ -227,7 +227,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
         });
     }
 
-    /** Runs a task on a thread of its own: the caller may be on the group's thread, which leaving waits for. */
+    /** Runs a task on a separate thread: the caller may be on the group's thread, which leaving waits for. */
     private void rejoining(Runnable task) {
         new Thread(task, "consort-" + settings().name() + "-rejoin").start();
     }

@@ -17,15 +17,15 @@ final class ServiceModuleRegistry implements ModuleRegistry {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceModuleRegistry.class);
 
-    /** Is told when a module has come, and when one is about to be removed. */
+    /** Is notified when a module was added, and when one is about to be removed. */
     interface Watcher {
         /** Something changed that groups may be waiting for. */
         void came();
 
-        /** This module came. */
+        /** This module was added. */
         void came(Object module);
 
-        /** This very module is removed as soon as the call returns. */
+        /** This module instance is removed as soon as the call returns. */
         void goes(Object module);
     }
 

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a group's configuration and its stack in sync: a stack that is configured at this node is proposed to the group, and the stack that the group
- * runs on in the end is written to the configuration, whoever proposed it. It writes on a thread of its own.
+ * Keeps a group's configuration and its stack in sync: a stack that is configured at this node is proposed to the
+ * group, and the stack that the group runs on in the end is written to the configuration, whoever proposed it. It
+ * writes on a separate thread.
  */
 final class StackConfigSync {
 

@@ -27,7 +27,7 @@ public final class FailureDetector {
         private long silentUntilNanos;
         private long forgivenUntilNanos = Long.MIN_VALUE;
         private boolean heard;
-        /** Whether this silence has begun anew once, after an outage of the network. */
+        /** Whether this silence was already restarted once, after a network outage. */
         private boolean excused;
 
         private boolean suspected;
@@ -43,13 +43,13 @@ public final class FailureDetector {
             return suspected;
         }
 
-        /** Something came from it. For the hot path: looks nothing up. */
+        /** A frame has arrived from the member. For the hot path: it does no lookup. */
         public void alive() {
             heard = true;
         }
     }
 
-    /** Is told of changes. */
+    /** Is notified of changes. */
     public interface Listener {
         /** A member is suspected now, or no longer. */
         void suspicion(MemberId member, boolean suspected, String why);
@@ -65,7 +65,7 @@ public final class FailureDetector {
     /**
      * Creates a detector that watches nobody yet.
      *
-     * @param timeoutNanos the silence that makes a suspect
+     * @param timeoutNanos how long a member may be silent before it is suspected
      * @param tickNanos how often {@link #tick} will be called
      */
     public FailureDetector(long timeoutNanos, long tickNanos, long nowNanos, Listener listener) {
@@ -75,7 +75,7 @@ public final class FailureDetector {
         this.listener = listener;
     }
 
-    /** Watches a member from now on; gives what is known if it's watched already. */
+    /** Watches a member from now on; returns the existing record if it is watched already. */
     public Sign watch(MemberId member, long nowNanos) {
         return signs.computeIfAbsent(member, id -> new Sign(id, nowNanos));
     }
@@ -135,7 +135,7 @@ public final class FailureDetector {
         }
     }
 
-    /** If others fell silent together with this member, the network failed: the silence of all of them begins anew. */
+    /** If others fell silent together with this member, the network failed: the timeouts of all of them restart. */
     private void excuseThoseSilentWith(Sign first, long nowNanos) {
         for (Sign other : signs.values()) {
             if (other != first && fellSilentTogether(first, other)) {
@@ -169,7 +169,7 @@ public final class FailureDetector {
             long gap = nowNanos - sign.lastHeardNanos;
             sign.lastHeardNanos = nowNanos;
             if (learn && nowNanos > sign.silentUntilNanos) {
-                // Old gaps fade, so that one bad hour doesn't make the detector slow for good.
+                // Old gaps fade, so that one bad hour doesn't make the detector slow permanently.
                 sign.largestGapNanos =
                         Math.max(Math.min(gap, timeoutNanos), sign.largestGapNanos - sign.largestGapNanos / 64);
             }

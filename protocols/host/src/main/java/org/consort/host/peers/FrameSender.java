@@ -113,6 +113,6 @@ public final class FrameSender {
         return true;
     }
 
-    /** A part of a transfer. */
+    /** A part of a state transfer. */
     public record Chunk(long transfer, long offset, long end, int followed, byte[] bytes) {}
 }

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The network paths that a member is on: the one that the group runs on; the one that a stack change leads to, or came from, until all
- * members have moved; and those on which others may look for the group, above all its former members. The member runs on the thread of the
- * first. The channels of the others are used across threads. Group's thread.
+ * The network paths that a member is on: the one that the group runs on; the one that a stack change leads to, or came
+ * from, until all members have moved; and those on which others may look for the group, especially its former members.
+ * The member runs on the thread of the first. The channels of the others are used across threads. Group's thread.
  *
  * <p>A migration from one path to another has these steps. The new channel opens and is linked beside the old one. At the commit it becomes
  * the main one. When all members have entered the new epoch, the links with them are closed on the old path. When the old channel has

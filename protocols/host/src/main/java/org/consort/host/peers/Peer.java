@@ -6,7 +6,9 @@ import org.consort.host.peers.FailureDetector.Sign;
 import org.consort.host.wire.CrashReport;
 import org.jspecify.annotations.Nullable;
 
-/** What this member knows about another node: its address, its links, and why it stays in touch with it. Group's thread. */
+/**
+ * What this member knows about another node: its address, its links, and why it stays connected to it. Group's thread.
+ */
 public final class Peer {
 
     public final MemberId id;
@@ -20,10 +22,10 @@ public final class Peer {
     public boolean crashed;
     /** Its port refuses connections: it has probably crashed, but a firewall can cause this too. */
     public boolean refuses;
-    /** What it left behind for the others when it died, if that has arrived. */
+    /** Its crash report, if that has arrived. */
     @Nullable
     public CrashReport report;
-    /** It is dead, and has taken part in no decision without this member. */
+    /** It is dead, and did not take part in any decision without this member. */
     public boolean diedInContact;
     /** It has announced that it closes its port for a while. */
     public boolean away;
@@ -48,7 +50,7 @@ public final class Peer {
     /** The epoch that it is known to be in, at least. */
     public long epoch;
 
-    /** Line and number of the view of which its last heartbeat told; 0 if none did. */
+    /** Line and number of the view that its last heartbeat reported; 0 if none has reported one. */
     public long viewLine;
 
     public long viewNumber;
@@ -59,7 +61,7 @@ public final class Peer {
     public long accusesUsUntilNanos = Long.MIN_VALUE;
     /** Until when it counts as a member that suspects another one, or that another one suspects. */
     public long disputedUntilNanos = Long.MIN_VALUE;
-    /** From when on it counts as gone, because a model has ejected it. */
+    /** The time from which it is suspected, because a model has ejected it. */
     public long ejectedFromNanos = Long.MAX_VALUE;
 
     public long slowUntilNanos = Long.MIN_VALUE;
@@ -75,7 +77,7 @@ public final class Peer {
         this.path = path;
     }
 
-    /** Something came from it. */
+    /** A frame has arrived from it. */
     public void heard() {
         Sign watched = sign;
         if (watched != null) {

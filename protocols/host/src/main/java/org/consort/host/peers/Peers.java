@@ -11,7 +11,10 @@ import org.consort.View;
 import org.consort.host.network.NetworkPath;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that this member stays in touch with, each over an outgoing link, for as long as there is a reason. Group's thread. */
+/**
+ * The nodes that this member stays connected to, each over an outgoing link, for as long as there is a reason. Group's
+ * thread.
+ */
 public final class Peers {
 
     private static final int DEPARTED_LIMIT = 32;
@@ -32,7 +35,7 @@ public final class Peers {
         this.detector = detector;
     }
 
-    /** The peer of this identity; null if this member has nothing to do with it. For the hot path. */
+    /** The peer of this identity; null if this member does not know it. For the hot path. */
     @Nullable
     public Peer find(MemberId id) {
         Peer last = lastFound;
@@ -61,7 +64,7 @@ public final class Peers {
         return members;
     }
 
-    /** True if something changed that the protocol may have to be told; asking clears it. */
+    /** True if something has changed that may have to be reported to the protocol. The call clears the flag. */
     public boolean takeDirty() {
         boolean was = dirty;
         dirty = false;
@@ -84,12 +87,12 @@ public final class Peers {
         return peer != null && peer.path == path;
     }
 
-    /** Stays in touch with a node for some time, at an address on the path that it is reached over. */
+    /** Stays connected to a node for some time, at an address on the path that it is reached over. */
     public Peer lease(MemberId id, String address, long untilNanos) {
         return lease(id, pathTo(id), address, untilNanos);
     }
 
-    /** The same over this path; a member of the view keeps the one that it has. */
+    /** Stays connected to a node over this path; a member of the view keeps its current path. */
     public Peer lease(MemberId id, NetworkPath path, String address, long untilNanos) {
         Peer known = find(id);
         Peer peer = known != null && known.member && known.path != path ? known : make(id, path, address);
@@ -99,7 +102,7 @@ public final class Peers {
     }
 
     /**
-     * Stays in touch with the members of a view, and with those that left it without proof of their death.
+     * Stays connected to the members of a view, and with those that left it without proof of their death.
      *
      * @return the names of the members that were in the previous view and did not leave voluntarily, as far as this member knows
      */
@@ -111,7 +114,7 @@ public final class Peers {
                 peer.member = false;
                 peer.left = true;
                 peer.departed = suspect && !peer.crashed;
-                // The protocol's last frames to it, above all the one that excludes it, must still arrive.
+                // The protocol's last frames to it, especially the one that excludes it, must still arrive.
                 peer.leaseUntilNanos = Math.max(peer.leaseUntilNanos, nowNanos + graceNanos);
                 peer.parting = !peer.departed;
                 peer.resetReported();
@@ -136,7 +139,10 @@ public final class Peers {
         return fell;
     }
 
-    /** After a forced change, all nodes outside of the view may be alive on the line that this member has left: stays in touch with them. */
+    /**
+     * After a forced change, all nodes outside of the view may be alive on the line that this member has left: stays
+     * connected to them.
+     */
     public void leaveBehind() {
         for (Peer peer : all.values()) {
             if (peer.parting || !peer.member && !peer.crashed) {

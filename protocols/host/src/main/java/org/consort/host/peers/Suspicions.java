@@ -45,7 +45,7 @@ public final class Suspicions {
         this.noticeNanos = timing.heartbeatNanos();
     }
 
-    /** The failure detector changed its mind. */
+    /** The failure detector has started or stopped suspecting a member. */
     public void changed(MemberId member, boolean suspected, String why) {
         LOG.info("group={} member={} suspected={} why=\"{}\"", context.name(), member, suspected, why);
         FlightRecorder.suspicion(context.name(), member, suspected, why);
@@ -103,7 +103,7 @@ public final class Suspicions {
         detector.announced(peer.id, Math.max(0, Math.min(most, askedNanos)), nowNanos);
     }
 
-    /** At every tick: lets complaints lapse, and repeats notices, which may be lost. */
+    /** At every tick: expires complaints, and repeats notices, which may be lost. */
     public void tick(long nowNanos) {
         peers.touch();
         if (nowNanos < nextNoticeNanos) {

@@ -1,4 +1,9 @@
-/** The nodes that a member keeps in touch with, and which of them it suspects. */
+/**
+ * Tracks the nodes that a member is connected to, sends frames to them, and detects their failures.
+ *
+ * <p>Read {@link org.consort.host.peers.Peers} first. {@link org.consort.host.peers.FailureDetector} and
+ * {@link org.consort.host.peers.Suspicions} decide which members are suspected.
+ */
 @NullMarked
 package org.consort.host.peers;
 

@@ -389,7 +389,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         nextSayNanos = nowNanos;
     }
 
-    /** Every member of the view has begun the current epoch for good, so the old machines are not needed any more. */
+    /** Every member of the view has durably begun the current epoch, so the old machines are not needed any more. */
     public void retire() {
         close();
         step = Step.NOTHING;
@@ -403,8 +403,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     // ---- if the group is running already
 
     /**
-     * A running group lets this node in. The node joins with a new incarnation, since the current one may have been in a view meanwhile, as
-     * a recovered member. Returns true if this member ends for that.
+     * A running group admits this node. The node joins with a new incarnation, since the current one may have been in a
+     * view meanwhile, as a recovered member. Returns true if this member ends for that.
      */
     public boolean yieldToRunningGroup() {
         if (step != Step.SEEKING) {
@@ -421,8 +421,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /**
-     * This member comes into the group by joining. A log that an operator's forced change made void is set aside, since it may hold what
-     * nobody else knows.
+     * This member comes into the group by joining. A log that an operator's forced change superseded is set aside,
+     * since it may hold what nobody else knows.
      */
     public void archiveIfSuperseded(long joined) {
         if (ignoresLog && joined != line) {
@@ -431,8 +431,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /**
-     * Ends this member if no other lets it in for long, so that the next incarnation reads the log again. The group that it was to join may
-     * be gone, or unable to continue even to admit it, and then the log may be needed.
+     * Ends this member if no other member admits it for a long time, so that the next incarnation reads the log again.
+     * The group that it was to join may be gone, or unable to continue even to admit it, and then the log may be
+     * needed.
      */
     private void rereadLogIfNotAdmitted(long nowNanos, Optional<Long> readySinceNanos) {
         long limit = 4 * context.settings().timing().suspicionNanos();
@@ -445,12 +446,12 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     // ---- if an operator forces the group
 
-    /** What the log of this node has behind the entries that it could recover. */
+    /** What the log of this node has after the entries that it could recover. */
     public UndeliveredTail salvage() {
         return last().machine().salvage();
     }
 
-    /** An operator forces the group to go on in this view, with what this node has. */
+    /** An operator forces the group to continue in this view, with what this node has. */
     public void continueForced(View forced) {
         ending = Optional.of(new Ending(forced, false));
     }
@@ -462,7 +463,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         return step == Step.READING;
     }
 
-    /** True while another thread works on the models. */
+    /** True while another thread is restoring the models. */
     public boolean isRestoring() {
         return restoring;
     }

@@ -30,7 +30,7 @@ final class RecoveringEpoch implements ProtocolContext {
 
     private static final int PRESENT_LIMIT = 256;
 
-    /** Receives what the machine hands up. */
+    /** Receives what the machine delivers. */
     public interface Owner {
         /** A block of the epoch. */
         void deliver(RecoveringEpoch by, Block block, long firstIndex);
@@ -120,7 +120,7 @@ final class RecoveringEpoch implements ProtocolContext {
         }
     }
 
-    /** Tells the machine which links went up or down. */
+    /** Reports to the machine which links went up or down. */
     private void reportLinks(long nowNanos) {
         for (Map.Entry<String, MemberId> one : present.entrySet()) {
             if (one.getValue().equals(context.self())) {

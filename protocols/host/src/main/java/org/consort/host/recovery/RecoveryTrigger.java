@@ -22,7 +22,7 @@ final class RecoveryTrigger {
         this.state = state;
     }
 
-    /** Now and then. The time begins anew when the group continues. */
+    /** Called periodically. The timeout restarts when the group continues. */
     void check() {
         if (state.stalled().isEmpty()) {
             sinceNanos = Long.MAX_VALUE;

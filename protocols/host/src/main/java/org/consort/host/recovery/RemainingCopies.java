@@ -21,8 +21,9 @@ import org.consort.host.state.RetainedState;
 import org.consort.host.wire.JoinRequest;
 
 /**
- * Lets a blocked group in memory continue by itself when all that is left of its state is at the members in reach: every other node that may have had
- * it asks to join, and has none. Waiting for them could bring nothing back. See {@code docs/adr/0040-remaining-copies.md}. Group's thread.
+ * Lets a blocked in-memory group continue automatically when the reachable members have all remaining copies of its
+ * state: every other node that may have had it asks to join, and has none. Waiting for them could bring nothing back.
+ * See {@code docs/adr/0040-remaining-copies.md}. Group's thread.
  */
 public final class RemainingCopies {
 
@@ -72,7 +73,7 @@ public final class RemainingCopies {
         this.quietNanos = 2 * context.settings().timing().suspicionNanos();
     }
 
-    /** A node asks this member to let it in. */
+    /** A node asks this member to admit it. */
     public void asked(JoinRequest request, long nowNanos) {
         MemberId id = request.joiner().id();
         if (asking.size() >= LIMIT) {
@@ -231,7 +232,7 @@ public final class RemainingCopies {
                 .isPresent();
     }
 
-    /** The number of the view that a member is in, as far as it has told. */
+    /** The number of the view that a member is in, as far as it has reported. */
     private long viewNumber(Member member) {
         Peer peer = peers.find(member.id());
         return peer == null ? state.view().number() : peer.viewNumber;

@@ -42,7 +42,7 @@ public final class Callbacks {
         execute(task, 0);
     }
 
-    /** Runs a task that holds so many bytes. */
+    /** Runs a task that holds this many bytes. */
     public void execute(Runnable task, long bytes) {
         offer(task, bytes);
     }
@@ -54,7 +54,7 @@ public final class Callbacks {
         }
     }
 
-    /** Runs a task that holds so many bytes; false if the group was left and closed. */
+    /** Runs a task that holds this many bytes; false if the group was left and closed. */
     public boolean offer(Runnable task, long bytes) {
         long cost = bytes + TASK_BYTES;
         queuedBytes.addAndGet(cost);
@@ -134,12 +134,12 @@ public final class Callbacks {
         }
     }
 
-    /** True if more waits than the bound allows. */
+    /** True if more bytes are queued than the bound allows. */
     public boolean lag() {
         return queuedBytes.get() > limitBytes;
     }
 
-    /** True if less than half of the bound waits. */
+    /** True if the queue holds less than half of the bound. */
     public boolean caughtUp() {
         return queuedBytes.get() <= limitBytes / 2;
     }

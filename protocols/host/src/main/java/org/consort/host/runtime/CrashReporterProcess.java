@@ -34,7 +34,7 @@ final class CrashReporterProcess {
 
     /** The message of a report without addresses: the one with this key is not needed any more. */
     static final byte REMOVE = 0;
-    /** The same: the one with this key is sent now. */
+    /** Like {@link #REMOVE}, but the report with this key is sent now. */
     static final byte SEND = 1;
 
     private static final int ATTEMPT_MILLIS = 1_000;

@@ -46,6 +46,6 @@ public interface Disk {
     /** Makes the names of files stable: what was created, renamed and deleted. */
     void forceNames() throws IOException;
 
-    /** Where it is, for a person. */
+    /** The location, for messages to the operator. */
     String where();
 }

@@ -32,16 +32,16 @@ public interface Environment {
     /** One thread of this name: tasks run one at a time, in the order given. */
     TaskExecutor executor(String name);
 
-    /** So many threads whose names begin with this: tasks may block and overtake each other. */
+    /** A pool of this many threads, with this name prefix: tasks may block and overtake each other. */
     TaskExecutor pool(String name, int threads);
 
     /** Runs a task on no thread in particular after this time, unless the registration is closed before. */
     Registration after(long delayNanos, Runnable task);
 
-    /** Runs a task that nobody waits for, after this time, on a thread of its own. Never running it is correct, too. */
+    /** Runs a task that nobody waits for, after this time, on a separate thread. Never running it is correct, too. */
     default void idly(long delayMillis, Runnable task) {}
 
-    /** Waits for a future's end, for at most so long; returns in any case. */
+    /** Waits until a future completes, or the time is up. Never throws. */
     void await(CompletableFuture<?> future, long limitNanos);
 
     /** A random number. */

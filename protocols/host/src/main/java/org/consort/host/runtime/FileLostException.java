@@ -2,7 +2,7 @@ package org.consort.host.runtime;
 
 import java.io.IOException;
 
-/** Somebody has deleted, moved or cut a file while it was written. What it had is not on disk any more. */
+/** Somebody has deleted, moved or truncated a file while it was being written. Its content is no longer on disk. */
 public final class FileLostException extends IOException {
 
     private static final long serialVersionUID = 1L;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JvmCrashReporter implements CrashReporter {
 
-    /** The one of this JVM, which all its nodes share: they end together. */
+    /** The instance of this JVM. All of its nodes share it, since they end together. */
     static final JvmCrashReporter INSTANCE =
             new JvmCrashReporter(TimeUnit.MINUTES.toNanos(1), TimeUnit.SECONDS.toNanos(10));
 

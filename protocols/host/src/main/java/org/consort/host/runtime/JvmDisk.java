@@ -175,7 +175,7 @@ public final class JvmDisk implements Disk, AutoCloseable {
             check();
         }
 
-        /** Writing to a file that somebody has deleted goes on to work until the process ends. */
+        /** Writing to a file that somebody has deleted keeps working until the process ends. */
         @Override
         public void check() throws IOException {
             if (!Files.exists(file) || channel.size() < channel.position()) {

@@ -85,7 +85,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
                 future.get(until - System.nanoTime(), TimeUnit.NANOSECONDS);
                 waits = false;
             } catch (InterruptedException e) {
-                // Whoever closes a node in an interrupted thread still wants it to leave its groups.
+                // A caller that closes a node in an interrupted thread still wants it to leave its groups.
                 interrupted = true;
             } catch (TimeoutException | ExecutionException e) {
                 LOG.debug("the wait timed out, or the future failed", e);

@@ -50,20 +50,20 @@ public final class Listeners {
                 .toList();
     }
 
-    /** Tells all listeners of a view. On the callback thread. */
+    /** Notifies all listeners of a view. On the callback thread. */
     public void view(View next) {
         view = Optional.of(next);
         each(l -> l.onView(next));
     }
 
-    /** Tells all listeners of a state. On the callback thread. */
+    /** Notifies all listeners of a state. On the callback thread. */
     public void state(Group.State next, String why) {
         state = Optional.of(next);
         stateWhy = why;
         each(l -> l.onState(next, why));
     }
 
-    /** Tells a new listener what the others were told last. On the callback thread. */
+    /** Gives a new listener the latest view and state. On the callback thread. */
     public void catchUp(GroupListener listener) {
         if (all.stream().anyMatch(entry -> entry.listener == listener)) {
             view.ifPresent(last -> call(listener, l -> l.onView(last)));

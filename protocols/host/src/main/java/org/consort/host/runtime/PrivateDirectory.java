@@ -24,10 +24,10 @@ public final class PrivateDirectory {
     private PrivateDirectory() {}
 
     /**
-     * Creates a directory in one where everybody can create files, or checks that this user has created it. If it can't be created, nothing happens: whoever
-     * needs it will say so.
+     * Creates a directory in one where everybody can create files, or checks that this user has created it. If it can't
+     * be created, nothing happens: the code that needs it reports the error.
      *
-     * @throws IOException if somebody else has created it, or if it is no directory but a link
+     * @throws IOException if somebody else has created it, or if it is a link or not a directory
      */
     public static void require(Path directory) throws IOException {
         if (!hasOwners(directory)) {
@@ -68,7 +68,7 @@ public final class PrivateDirectory {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Java does not tell under which user the process runs. */
+    /** Java has no API for the user that the process runs as. */
     private static boolean isOwn(UserPrincipal owner) throws IOException {
         Path process = Path.of("/proc/self");
         if (Files.exists(process) && Files.getOwner(process).equals(owner)) {

@@ -6,7 +6,7 @@ import java.util.PriorityQueue;
 /** The timers that models have set, ordered by time, then by when they were set. Group's thread. */
 public final class TimerQueue {
 
-    /** Tells a model that its timer has expired. */
+    /** Notifies a model that its timer has expired. */
     public interface TimerHandler {
         void ring(int slot, long token);
     }

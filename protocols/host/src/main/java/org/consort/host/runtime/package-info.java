@@ -1,4 +1,9 @@
-/** What the host needs from its environment: threads, clocks, random numbers and files; and how it calls users back. */
+/**
+ * What the host needs from its environment: threads, clocks, random numbers, files and the crash reporter. The
+ * simulator replaces these, so that a run can be replayed. The queue of user callbacks is here, too.
+ *
+ * <p>Read {@link org.consort.host.runtime.Environment} first.
+ */
 @NullMarked
 package org.consort.host.runtime;
 

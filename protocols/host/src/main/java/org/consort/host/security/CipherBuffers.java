@@ -29,7 +29,7 @@ final class CipherBuffers {
         return length <= LEAST_BYTES ? LEAST_BYTES : Integer.highestOneBit(length - 1) << 1;
     }
 
-    /** A slab with room for so many bytes, held once. */
+    /** A slab with room for this many bytes, held once. */
     Slab lend(int length) {
         int room = roomFor(length);
         ByteBuffer memory = idle[Integer.numberOfTrailingZeros(room)].poll();

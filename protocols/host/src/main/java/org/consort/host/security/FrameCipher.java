@@ -24,7 +24,10 @@ final class FrameCipher {
     static final int TAG_BYTES = 16;
 
     private static final int NONCE_BYTES = 12;
-    /** After so many frames, both ends continue with a key derived from the last one: far below what one key may seal (NIST SP 800-38D, 8.3). */
+    /**
+     * After this many frames, both ends continue with a key derived from the last one: far below what one key may seal
+     * (NIST SP 800-38D, 8.3).
+     */
     static final long FRAMES_PER_KEY = 1L << 20;
 
     private static final int REHEARSALS = 15_000;
@@ -70,7 +73,7 @@ final class FrameCipher {
     /**
      * Seals a frame in place.
      *
-     * @param bytes with room behind the frame for {@link #TAG_BYTES}
+     * @param bytes with room after the frame for {@link #TAG_BYTES}
      * @param length of the frame, which begins at 0
      */
     void seal(byte[] bytes, int length) {

@@ -36,7 +36,8 @@ public final class GroupSecurity {
     /**
      * Reads the files that the settings name.
      *
-     * @param forged called for each frame that came over a protected link and was not sealed by its other end, and for each forged crash report
+     * @param forged called for each frame that came over a protected link and failed authentication, and for each
+     *     forged crash report
      * @throws IllegalArgumentException if one of them is not valid, or the configured level needs something that is missing
      */
     public static GroupSecurity read(String group, String node, SecuritySettings settings, Runnable forged) {

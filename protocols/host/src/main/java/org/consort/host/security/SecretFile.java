@@ -22,8 +22,8 @@ final class SecretFile {
     /**
      * Reads a file.
      *
-     * @throws IllegalArgumentException if it is not there, can be read by others, or has a line that is no secret; the message contains
-     * no secret
+     * @throws IllegalArgumentException if it is not there, can be read by others, or has a malformed line; the message
+     *     contains no secret
      */
     static SecretFile read(Path file) {
         SecretFile read = new SecretFile();

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The security stage of one channel: seals outgoing frames, opens incoming ones, and cuts a link on which a frame came that the other end has not
- * sealed. On the channel's thread.
+ * The security stage of one channel: seals outgoing frames, opens incoming ones, and closes a link on which a frame
+ * fails authentication. On the channel's thread.
  */
 final class SecureChannel extends ForwardingChannelHandler implements Channel, KeyExchange.Keys {
 
@@ -39,7 +39,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     private boolean warned;
     private @Nullable Channel inner;
 
-    /** @param forged called when a frame came that the other end has not sealed, or a crash report that its member has not signed */
+    /** @param forged called when a frame fails authentication, or a crash report has no valid signature */
     SecureChannel(
             ChannelRequest request,
             SecurityLevel level,

@@ -7,7 +7,10 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 
-/** A transport at a security level, for one group: it uses the same port, but links of its own, on which every frame is sealed. */
+/**
+ * A transport at a security level, for one group: it uses the same port, but separate links, on which every frame is
+ * sealed.
+ */
 public final class SecureTransport implements Transport {
 
     private final Transport open;

@@ -1,6 +1,9 @@
 /**
- * The stage between host and transport that proves who is at the other end of a link, and seals what goes over it. {@code docs/security-levels.md}
- * says what it guarantees, and {@link org.consort.host.security.KeyExchange} how it is done.
+ * The layer between host and transport that authenticates the other end of a link, and authenticates or encrypts its
+ * frames. {@code docs/security-levels.md} states the guarantees.
+ *
+ * <p>Read {@link org.consort.host.security.GroupSecurity} first, then {@link org.consort.host.security.KeyExchange} and
+ * {@link org.consort.host.security.SecureChannel}.
  */
 @NullMarked
 package org.consort.host.security;

@@ -41,10 +41,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stack change that an operator forces on a group whose protocol can't order anything any more. The member that received the command asks
- * all members that it can reach what they hold. The one that holds most seals its epoch with that, and continues alone on a line that
- * prevails over every line that was forced less often. The others find that line and rejoin. Only that one step, at one member, changes
- * anything: whichever member dies before it, the group is as it was. Group's thread.
+ * A stack change that an operator forces on a group whose protocol can't order anything any more. The member that
+ * received the command asks all members that it can reach how much of the log they hold. The one with the longest log
+ * delivers it, ends its epoch, and continues alone on a line that prevails over every line that was forced less often.
+ * The others find that line and rejoin. Only that one step, at one member, changes anything: whichever member dies
+ * before it, the group is as it was. Group's thread.
  */
 public final class ForcedStackChange {
 
@@ -159,7 +160,10 @@ public final class ForcedStackChange {
         ask(new Task(context.environment().random(), stack, how == Force.EVEN_IF_ORDERING, false, outcome));
     }
 
-    /** The blocked members have all that is left of the group's state: the one that holds most continues with the present stack. */
+    /**
+     * The blocked members have all that is left of the group's state: the one with the longest log continues with the
+     * current stack.
+     */
     public void continueWithRemainingCopies() {
         if (task == null) {
             ProtocolStack stack = state.namedStack();
@@ -184,7 +188,7 @@ public final class ForcedStackChange {
         choose(begun);
     }
 
-    /** Only a member, or a node that recovers the group from its log, has anything to go on with. */
+    /** Only a member, or a node that recovers the group from its log, has any state to continue with. */
     private boolean isPossible() {
         return context.phase() == Phase.MEMBER || recovery.isSeeking();
     }
@@ -301,7 +305,7 @@ public final class ForcedStackChange {
                         "it runs over transport '" + currentTransport() + "', and a forced change keeps the transport");
     }
 
-    /** Once all reachable members have answered, tells the one that holds most to continue. */
+    /** Once all reachable members have answered, asks the one with the longest log to continue. */
     private void choose(Task now) {
         if (now.chosen.isPresent() || !now.offers.keySet().containsAll(now.asked)) {
             return;
@@ -342,7 +346,7 @@ public final class ForcedStackChange {
         }
     }
 
-    /** Seals the epoch with what this member holds, and continues alone. */
+    /** Ends the epoch with the entries that this member holds, and continues alone. */
     private Done seal(Go go, MemberId by) {
         Optional<String> clash = refusal(go.stack(), by);
         if (!go.isAutomatic() && View.forces(state.view().line()) == View.forces(~0L)) {

@@ -80,7 +80,7 @@ public final class StackChange implements MembershipListener {
     private StackEntry.@Nullable Answer unsent;
     /** Number of the view in which an answer is due; 0 if none is. */
     private long owedFor;
-    /** Until when submissions wait for the new epoch; if they do. */
+    /** Until when submissions are held back for the new epoch, if they are. */
     private long heldUntilNanos = Long.MAX_VALUE;
 
     public StackChange(

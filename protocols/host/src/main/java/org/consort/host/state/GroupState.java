@@ -37,13 +37,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this member knows of its group: how far it has applied the log, the view, the stack and its epoch, and whether the group can
- * continue. Most parts read it. {@link org.consort.host.membership.Membership} changes it for a member; a node that is no member yet
- * follows the log with {@link #adopt} and {@code replay}. Group's thread.
+ * What this member knows of its group: how far it has applied the log, the view, the stack and its epoch, and whether
+ * the group can continue. Most parts read it. {@link org.consort.host.membership.Membership} changes it for a member; a
+ * node that is not a member yet follows the log with {@link #adopt} and {@code replay}. Group's thread.
  */
 public final class GroupState implements GroupSnapshot.Source {
     private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
-    /** A group that can't continue for a shorter time is not reported: it would alarm people for nothing. */
+    /** A group that can't continue for a shorter time is not reported: that would be a false alarm. */
     private static final long BLOCKED_NANOS = 100_000_000L;
 
     private final MemberContext context;
@@ -261,7 +261,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return stack;
     }
 
-    /** The same, as the log names it. */
+    /** Like {@link #stack}, but as the log names it. */
     public ProtocolStack namedStack() {
         return stack.over(transport);
     }
@@ -375,7 +375,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return stalled;
     }
 
-    /** The same if an operator could force the group to continue in spite of that. */
+    /** Like {@link #stalled}, but empty unless an operator could force the group to continue. */
     public String forceable() {
         return isForceable ? stalled : "";
     }
@@ -431,7 +431,7 @@ public final class GroupState implements GroupSnapshot.Source {
                 + " nodes, and anything that only the others have is lost";
     }
 
-    /** The command that starts the group's present protocol anew. */
+    /** The command that restarts the group's current protocol. */
     public String forceCommand() {
         ProtocolStack present = namedStack();
         StringBuilder words = new StringBuilder(present.protocol());

@@ -29,7 +29,7 @@ public final class MissingMembers {
         this.peers = peers;
     }
 
-    /** Whoever is no longer in the view is missing, unless it is known to have crashed. */
+    /** A member that is no longer in the view is missing, unless it is known to have crashed. */
     public void entered(View view) {
         for (Member member : lastMembers) {
             Peer peer = peers.find(member.id());
@@ -60,7 +60,7 @@ public final class MissingMembers {
         return addresses.remove(joiner) != null;
     }
 
-    /** The member that lets this node in knows of these. */
+    /** Adds the missing members that the sponsor knows of. */
     public void learn(List<String> names) {
         earlier.clear();
         names.stream().limit(LIMIT).forEach(earlier::add);

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that this node had as a member, from when it begins to join again until it is a member. If no node is left that is in the group, the one that has
- * retained most continues with it. See {@code docs/adr/0041-retained-state.md}. Group's thread, but for the state itself: transfer executor.
+ * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
+ * is in the group, the one that has retained most continues with it. See {@code docs/adr/0041-retained-state.md}.
+ * Group's thread; the state itself is written and read on the transfer executor.
  */
 public final class RetainedState {
 
@@ -64,7 +65,10 @@ public final class RetainedState {
         return others;
     }
 
-    /** Names of the nodes that may have the group's state. Each has to say that it has not, before this node founds the group or continues alone. */
+    /**
+     * Names of the nodes that may have the group's state. Each has to confirm that it has none before this node founds
+     * the group or continues alone.
+     */
     public Set<String> mayHaveState() {
         Set<String> names = new TreeSet<>(host.notes().others());
         names.addAll(others);
@@ -136,13 +140,13 @@ public final class RetainedState {
         }
     }
 
-    /** It can't be used. */
+    /** Drops the retained state, because it can't be used. */
     public void abandon() {
         save();
         discard();
     }
 
-    /** If the state that takes the place of this one may lack something that this one has, this one goes to a file. */
+    /** Saves this state to a file if the state that replaces it may lack some of its entries. */
     private void saveUnlessIn(View now, long newIndex, Lineage lineage) {
         if (index != 0 && (next == line ? !hasAll(now, newIndex, lineage) : now.line() != next)) {
             save();

@@ -18,11 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records what this side of a partition orders from the fork on, so that nothing is dropped silently if it has to give
- * way. The group's thread only copies the bytes; they are written on an executor that no task occupies for long.
+ * Records what this side of a partition orders from the fork on, so that nothing is dropped silently if it has to
+ * yield. The group's thread only copies the bytes; they are written on an executor that no task occupies for long.
  *
- * <p>The file is bounded, so that a member that stays silent does not fill the disks of the others. When it gets too long, or would use
- * space that a log has reserved, it is deleted, and this member saves its whole state if it has to give way.
+ * <p>The file is bounded, so that a member that stays silent does not fill the disks of the others. When it gets too
+ * long, or would use space that a log has reserved, it is deleted, and this member saves its whole state if it has to
+ * yield.
  *
  * <p>The file: a header {@code [text group][long line][long first index]}, then records
  * {@code [byte 1][long index][int origin][int entries][bytes with their length]} for blocks and {@code [byte 2][view]} for views.
@@ -80,7 +81,7 @@ public final class DivergenceLog {
     }
 
     /**
-     * The group forked: from this view on, this side has a line of its own.
+     * The group forked: from this view on, this side has its own line.
      *
      * @param pinned whether to keep recording even when nobody is missing
      */
@@ -99,7 +100,7 @@ public final class DivergenceLog {
         executor.execute(() -> begin(begun, header));
     }
 
-    /** Others may lack entries from before this recording began: the whole state is saved if this side has to give way. */
+    /** Others may lack entries from before this recording began: the whole state is saved if this side has to yield. */
     public void lacksBeginning() {
         Recording now = recording;
         if (now != null && !now.incomplete) {
@@ -170,7 +171,7 @@ public final class DivergenceLog {
     }
 
     /**
-     * Keeps the file: this side gave way.
+     * Keeps the file: this side has yielded.
      *
      * @return false if there is no file with everything that only this side has ordered
      */
@@ -207,7 +208,7 @@ public final class DivergenceLog {
         }
     }
 
-    /** True if everything that is recorded may have to give way, whoever is there. */
+    /** True if this side may have to yield everything that is recorded, whichever members are present. */
     public boolean isPinned() {
         return recording != null && recording.pinned;
     }

@@ -19,7 +19,7 @@ public final class EpochLog {
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long CHECK_NANOS = 1_000_000_000L;
 
-    /** Runs tasks on the group's thread, and is told what becomes of the records. */
+    /** Runs tasks on the group's thread, and is notified when records are stored. */
     public interface Owner {
         /** Runs a task on the group's thread, unless the member has ended. */
         void onGroupThread(Runnable task);
@@ -54,7 +54,7 @@ public final class EpochLog {
     private boolean closed;
     private String error = "";
 
-    /** Where it is written, by which executor, and whose it is. */
+    /** The directory, the executor that writes to it, and the owner of the log. */
     public record LogFolder(Disk disk, TaskExecutor executor, long segmentBytes, LogOwner owner) {}
 
     public EpochLog(long generation, LogFolder folder, Owner owner) {
@@ -87,7 +87,7 @@ public final class EpochLog {
         return generation;
     }
 
-    /** Continues behind the records that were read from its files. */
+    /** Continues after the records that were read from its files. */
     public void goOnBehind(EpochLogFiles files) {
         number = files.epochLog();
         bytes = files.bytes();

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.consort.spi.Slab;
 
-/** What was read of an epoch log: the snapshot to start with, and the records behind it. */
+/** What was read of an epoch log: the snapshot to start with, and the records after it. */
 public final class EpochLogFiles {
 
-    /** Takes records. */
+    /** Receives records. */
     public interface Taker {
         /** One record, borrowed. */
         void record(Slab slab, int offset, int length);
     }
 
-    /** A good batch and the segment that it is in. */
+    /** A valid batch and the segment that it is in. */
     record Kept(SegmentReader segment, SegmentReader.Good batch) {}
 
     private final LogFileName snapshot;
@@ -81,7 +81,10 @@ public final class EpochLogFiles {
         next = OptionalLong.of(Math.max(next.orElse(segment.next()), segment.next()));
     }
 
-    /** Whether no batch is missing between what was read and this segment: one that has no good batch also says where it begins. */
+    /**
+     * Whether no batch is missing between what was read and this segment: one that has no valid batch also says where
+     * it begins.
+     */
     boolean isFollowedBy(SegmentReader segment) {
         return next.isEmpty() || segment.first() <= next.getAsLong();
     }

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last view of this node's member, on disk. Each change is appended to a file as {@code length 4 | crc 4 | }{@link LastView}, and the last one
- * counts. It is written twice: if one copy is damaged, the other one counts; if both are not good, the change was never stable. Each incarnation begins
- * another file, and so does a file that has grown too long. Storage executor.
+ * The last view of this node's member, on disk. Each change is appended to a file as {@code length 4 | crc 4 | }{@link
+ * LastView}, and the last one counts. It is written twice: if one copy is damaged, the other one counts; if both are
+ * invalid, the change was never stable. Each incarnation begins another file, and so does a file that has grown too
+ * long. Storage executor.
  */
 public final class LastViewFile {
 
@@ -88,7 +89,7 @@ public final class LastViewFile {
         return last;
     }
 
-    /** Takes the record that begins here, if it is good. */
+    /** Reads the record that begins here, if it is valid. */
     private static Optional<LastView> next(ByteBuffer from) {
         int at = from.position();
         int size = from.getInt(at);

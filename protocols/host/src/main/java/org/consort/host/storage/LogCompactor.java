@@ -19,7 +19,7 @@ final class LogCompactor {
     private static final long RETRY_NANOS = 2_000_000_000L;
 
     private enum Step {
-        /** Nothing is under way. */
+        /** No compaction is in progress. */
         IDLE,
         /** The machine's records are being written to disk. */
         STORING,

@@ -81,7 +81,7 @@ public final class LogRecovery {
     public static void setAside(Disk disk, String prefix) throws IOException {
         disk.delete(MARK);
         disk.forceNames();
-        // Snapshots first, for good: one without its log would be taken for damage.
+        // Snapshots first, and durably: a snapshot without its log would look like damage.
         for (String name : disk.names()) {
             if (LogFileName.snapshotOf(name).isPresent()) {
                 disk.rename(name, prefix + name);
@@ -101,7 +101,7 @@ public final class LogRecovery {
     }
 
     private static void drop(Disk disk, Which which) throws IOException {
-        // Snapshots first, for good: one without its log would be taken for damage.
+        // Snapshots first, and durably: a snapshot without its log would look like damage.
         boolean any = false;
         for (String name : disk.names()) {
             if (LogFileName.snapshotOf(name).filter(which::test).isPresent()) {

@@ -145,7 +145,10 @@ public final class LogStorage implements EpochLog.Owner {
         });
     }
 
-    /** Every member of the view has begun the current epoch for good: deletes older epoch logs, which are not needed any more. */
+    /**
+     * Every member of the view has durably begun the current epoch: deletes older epoch logs, which are not needed any
+     * more.
+     */
     public void dropOlder() {
         LogCompactor compactor = present;
         if (compactor == null) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** A segment as it is read: the good batches from its beginning on, and what follows them. */
+/** A segment as it is read: the valid batches from its beginning on, and what follows them. */
 final class SegmentReader {
 
     /** {@code magic 8 | epoch log 8 | generation 8 | segment 8 | number of its first batch 8 | crc of all that 4}. */
@@ -43,22 +43,22 @@ final class SegmentReader {
         return header.flip();
     }
 
-    /** Reads all good batches from the beginning on. */
+    /** Reads all valid batches from the beginning. */
     static SegmentReader read(LogFileName name, byte[] content) {
         SegmentReader segment = new SegmentReader(content);
         segment.begun = segment.hasHeader(name);
         if (segment.begun) {
             segment.first = segment.bytes.getLong(HEADER_BYTES - Integer.BYTES - Long.BYTES);
             segment.end = HEADER_BYTES;
-            // A damaged mark is passed over: nothing relies on it, and the batch behind it may have been acknowledged.
+            // A damaged mark is skipped: nothing relies on it, and the batch after it may have been acknowledged.
             while (segment.takeBatch(segment.end) || segment.takeBatch(segment.end + RecordBatch.HEADER_BYTES)) {
-                // as long as they are good and in order
+                // as long as they are valid and in order
             }
         }
         return segment;
     }
 
-    /** False if even its header is not there or not good. */
+    /** False if its header is missing or invalid. */
     boolean hasBegun() {
         return begun;
     }
@@ -68,12 +68,12 @@ final class SegmentReader {
         return first;
     }
 
-    /** The number behind the last good batch. */
+    /** The number that follows the last valid batch. */
     long next() {
         return first + good.size();
     }
 
-    /** Where what is good ends. */
+    /** The offset at which the valid batches end. */
     int goodBytes() {
         return end;
     }

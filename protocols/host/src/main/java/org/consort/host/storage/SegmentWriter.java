@@ -34,8 +34,8 @@ public final class SegmentWriter {
     }
 
     /**
-     * Continues behind what was read of an epoch log. Its last batch is written once more: it could be read, but an fsync that
-     * failed may have left it in memory only.
+     * Continues after what was read of an epoch log. Its last batch is written once more: it could be read, but an
+     * fsync that failed may have left it in memory only.
      */
     public void goOnBehind(EpochLogFiles files) {
         epochLog = files.epochLog();
@@ -86,7 +86,7 @@ public final class SegmentWriter {
             bytes += sealed.remaining();
             open().write(sealed);
         } catch (IOException e) {
-            // Nothing relies on a mark; but what is behind it now is unknown.
+            // Nothing relies on a mark; but what follows it now is unknown.
             abandon();
         }
     }
@@ -149,7 +149,7 @@ public final class SegmentWriter {
             try {
                 disk.delete(file);
             } catch (IOException e) {
-                // It stays, and recovery passes over it: a later segment begins at the same batch.
+                // It stays, and recovery skips it: a later segment begins at the same batch.
             }
         }
     }

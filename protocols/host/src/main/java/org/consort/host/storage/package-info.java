@@ -1,7 +1,10 @@
 /**
- * How a group's log is written to disk and read back: batches of records in segments, with snapshots beside them. Read {@link
- * org.consort.host.storage.RecordBatch} first, then {@link org.consort.host.storage.LogRecovery}. Runs on executors of the host that may block,
- * never on the group's thread.
+ * Writes a group's log to disk and reads it back: batches of records in segment files, plus snapshots. The last view
+ * and the divergence files are stored here, too. Batches are filled on the group's thread, and written on executors
+ * that may block.
+ *
+ * <p>Read {@link org.consort.host.storage.LogStorage} first. {@link org.consort.host.storage.RecordBatch} has the
+ * format, and {@link org.consort.host.storage.LogRecovery} reads it after a restart.
  */
 @NullMarked
 package org.consort.host.storage;

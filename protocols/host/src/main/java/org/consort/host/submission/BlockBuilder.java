@@ -9,7 +9,10 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
-/** Packs the waiting submissions of one level into the blocks that will carry them. Guarded by the lock of the {@link SubmissionQueue}. */
+/**
+ * Packs the waiting submissions of one level into the blocks that will contain them. Guarded by the lock of the {@link
+ * SubmissionQueue}.
+ */
 final class BlockBuilder {
 
     /** A slab that is being filled at one end and taken from at the other. */
@@ -180,7 +183,7 @@ final class BlockBuilder {
         return new Taken(block, false);
     }
 
-    /** Gives all slabs back. On the group's thread. */
+    /** Returns all slabs to the pool. On the group's thread. */
     void clear() {
         segments.forEach(segment -> segment.slab.release());
         segments.clear();

@@ -44,12 +44,12 @@ final class PendingOutcomes {
         }
     }
 
-    /** When the submission of this sequence number came, if it waits and that was remembered; else 0. */
+    /** When the submission of this sequence number was made, if it is pending and its time was recorded; else 0. */
     long takenNanos(long seq) {
         return seq >= oldest && seq < next && slots[slot(seq)] != null ? taken[slot(seq)] : 0;
     }
 
-    /** When the oldest that waits came, of those of which that is remembered; 0 if none waits. */
+    /** When the oldest pending submission with a recorded time was made; 0 if there is none. */
     long oldestNanos() {
         for (long seq = oldest; seq < next; seq++) {
             long nanos = takenNanos(seq);
@@ -60,7 +60,10 @@ final class PendingOutcomes {
         return 0;
     }
 
-    /** A future of the newest submission that its user can't complete, as he can his own; null if it has its outcome. */
+    /**
+     * A future of the newest submission. Unlike the user's own future, the user can't complete it. Null if the
+     * submission has its outcome.
+     */
     @Nullable
     CompletableFuture<?> newest() {
         Submission<?> theirs = oldest < next ? slots[slot(next - 1)] : null;

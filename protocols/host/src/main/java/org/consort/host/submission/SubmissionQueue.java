@@ -75,12 +75,15 @@ public final class SubmissionQueue {
         this.delivered = delivered;
     }
 
-    /** Takes a submission, or says at once why not. Any thread; the payload is copied. Never completes exceptionally. */
+    /**
+     * Accepts a submission, or rejects it immediately. Any thread; the payload is copied. Never completes
+     * exceptionally.
+     */
     public CompletableFuture<Outcome<ByteBuffer>> submit(int kind, int target, ByteBuffer payload, Delivery level) {
         return submit(new Submission.OfOutcome(kind, beforeWaiting), target, payload, level);
     }
 
-    /** The same for a user's message. The future completes with the receipt, or exceptionally. */
+    /** Like {@link #submit}, for a user's message. The future completes with the receipt, or exceptionally. */
     public CompletableFuture<Receipt> submitMessage(int target, ByteBuffer payload, Delivery level) {
         return submit(new Submission.OfReceipt(beforeWaiting), target, payload, level);
     }
@@ -266,7 +269,9 @@ public final class SubmissionQueue {
         }
     }
 
-    /** The futures of so many submissions from this sequence number on; null where there is none or it is answered. */
+    /**
+     * The futures of this many submissions from this sequence number on; null where there is none or it is answered.
+     */
     public @Nullable Submission<?>[] claim(Delivery level, long seq, int count) {
         @Nullable Submission<?>[] futures = new Submission<?>[count];
         BlockBuilder builder = levels[level.ordinal()];

@@ -1,5 +1,5 @@
 /**
- * What this node's members submit: from any application thread into blocks for the protocol, and their outcomes back.
+ * Accepts submissions from any thread, packs them into blocks for the protocol, and returns their outcomes.
  *
  * <p>Read {@link org.consort.host.submission.SubmissionQueue} first.
  */

@@ -22,7 +22,10 @@ public final class ChunkReceiver {
 
     /** The joiner that the stream belongs to. */
     public interface Owner {
-        /** Tells the sponsor how far the stream is processed. Called again and again with the last credit, in case it was lost. */
+        /**
+         * Reports to the sponsor how far the stream is processed. Called again and again with the last credit, in case
+         * it was lost.
+         */
         void credit(Credit credit);
 
         /** The snapshot is complete. */
@@ -153,7 +156,7 @@ public final class ChunkReceiver {
         return Optional.of(new Record(tail.get(from), body));
     }
 
-    /** So many bytes of the tail are processed: the sponsor may send as many more. */
+    /** This many bytes of the tail are processed: the sponsor may send as many more. */
     public void consumed(int bytes) {
         if (bytes > 0) {
             tail.limit(tail.position()).position(bytes);

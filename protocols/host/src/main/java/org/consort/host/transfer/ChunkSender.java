@@ -20,7 +20,10 @@ public final class ChunkSender {
     /** The largest chunk, in bytes. */
     public static final int CHUNK_BYTES = 1 << 18;
 
-    /** A joiner that is further behind than so many times the length of the snapshot catches up faster with a new snapshot. */
+    /**
+     * A joiner that is further behind than this many times the length of the snapshot catches up faster with a new
+     * snapshot.
+     */
     private static final int TAIL_SHARE = 4;
 
     private static final int CHUNKS_AT_ONCE = 4;
@@ -110,7 +113,10 @@ public final class ChunkSender {
         broken = true;
     }
 
-    /** True if the tail outgrew its bound or the worth of the snapshot, or a spool can't be read: the transfer must begin again. */
+    /**
+     * True if the tail has exceeded its bound or grown too long compared with the snapshot, or a spool can't be read:
+     * the transfer must begin again.
+     */
     public boolean isBroken() {
         return broken || isSpooled() && tail.length() > limits.behindBytes() + TAIL_SHARE * snapshotBytes;
     }

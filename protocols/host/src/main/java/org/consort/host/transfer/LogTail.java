@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log behind a snapshot, as bytes for a joiner, from the last confirmed offset on. It grows for as long as the joiner is busy with the snapshot,
- * so only the newest part stays in memory, and the rest goes to a spool. Group's thread.
+ * The log after a snapshot, as bytes for a joiner, from the last confirmed offset on. It grows for as long as the
+ * joiner is busy with the snapshot, so only the newest part stays in memory, and the rest goes to a spool. Group's
+ * thread.
  *
  * <p>Records are {@code [byte kind][int length][body]}; a block's body is {@code [int origin][int entries][bytes]}.
  */
@@ -195,7 +196,9 @@ public final class LogTail {
         return null;
     }
 
-    /** Bytes in memory from an offset on that was not released; at least one, at most so many, unless it is the end. */
+    /**
+     * Bytes in memory from an offset on that was not released; at least one, at most this many, unless it is the end.
+     */
     public byte[] read(long offset, int most) {
         byte[] out = new byte[(int) Math.min(most, Math.max(0, end - offset))];
         int filled = 0;

@@ -37,7 +37,7 @@ public final class Spool extends OutputStream {
         this(directory, MEMORY_LIMIT_BYTES);
     }
 
-    /** Creates an empty spool that keeps about so much in memory. */
+    /** Creates an empty spool that keeps about this many bytes in memory. */
     public Spool(DataDirectory directory, long memoryBytes) {
         this.directory = directory;
         this.memoryBytes = memoryBytes;
@@ -101,7 +101,7 @@ public final class Spool extends OutputStream {
     /**
      * Reads from an offset.
      *
-     * @return at least one byte, at most so many; empty at the end
+     * @return at least one byte, at most this many; empty at the end
      */
     public byte[] read(long offset, int most) throws IOException {
         long memory = (long) pieces.size() * PIECE_BYTES;

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the transport while the member runs. The port is closed only when every node that could take that for a crash has acknowledged
- * that it won't. If one does not, this member ends instead, and then the closed port tells the truth. Group's thread.
+ * Updates the transport while the member runs. The port is closed only when every node that could take that for a crash
+ * has acknowledged that it won't. If one does not, this member ends instead, and then the closed port correctly
+ * indicates that it is gone. Group's thread.
  */
 public final class TransportBundleUpdate {
 

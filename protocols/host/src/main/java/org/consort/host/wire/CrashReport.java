@@ -9,8 +9,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * What other members have to know of one that died: up to where it took part in the group, and without whom the group may have continued with its
- * consent. Members that wait for a dead one then know whether they may continue.
+ * What the other members need to know about a member that has died: how far it took part in the group, and without whom
+ * the group may have continued with its consent. Members that wait for a dead one then know whether they may continue.
  *
  * @param member that has died
  * @param epoch in which it was last
@@ -28,17 +28,20 @@ public record CrashReport(
         leftOut = Set.copyOf(leftOut);
     }
 
-    /** The report of a joiner that ends. Only itself can know that it took part in nothing: its process could be killed right after it has entered a view. */
+    /**
+     * The report of a joiner that ends. Only the joiner itself can know that it took part in nothing: its process could
+     * be killed right after it has entered a view.
+     */
     public static CrashReport ofJoiner(MemberId member, long epoch, long line) {
         return new CrashReport(member, epoch, line, 0, Set.of(), false);
     }
 
-    /** The same report of a member whose node has retained the group's state. */
+    /** This report, for a member whose node has retained the group's state. */
     public CrashReport retained() {
         return new CrashReport(member, epoch, line, number, leftOut, true);
     }
 
-    /** The same report after the whole process has died, with what it had retained. */
+    /** This report, for the case that the whole process has died and its retained state is lost. */
     public CrashReport ofProcess() {
         return new CrashReport(member, epoch, line, number, leftOut, false);
     }
@@ -74,8 +77,8 @@ public record CrashReport(
     }
 
     /**
-     * Whether the dead member has certainly not helped the group to continue without another one. Whoever is in a later epoch or view has passed
-     * everything that was decided before.
+     * Whether the dead member has certainly not helped the group to continue without another one. A member in a later
+     * epoch or view has passed everything that was decided before.
      *
      * @param other the other member
      * @param present the view that the other member is in

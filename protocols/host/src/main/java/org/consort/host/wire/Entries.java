@@ -29,7 +29,10 @@ public final class Entries {
 
     /** The built-in target: {@code Group.submit} and listeners. */
     public static final int MESSAGE_TARGET = 0;
-    /** The same for messages that are delivered once for each id: [byte length][id] precedes the message. */
+    /**
+     * Like {@link #MESSAGE_TARGET}, for messages that are delivered once for each id: [byte length][id] precedes the
+     * message.
+     */
     public static final int ONCE_TARGET = 1;
 
     private static final int FNV_OFFSET = 0x811c9dc5;
@@ -74,7 +77,7 @@ public final class Entries {
     }
 
     /**
-     * Checks that a range is exactly so many entries with consecutive sequence numbers.
+     * Checks that a range is exactly this many entries with consecutive sequence numbers.
      *
      * @return why it is not; empty if all is well
      */

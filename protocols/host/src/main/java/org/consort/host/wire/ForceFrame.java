@@ -10,13 +10,13 @@ import org.consort.spi.MalformedException;
 /** The frames that members exchange when an operator forces another stack on a group whose protocol can't order anything. */
 public sealed interface ForceFrame {
 
-    /** Most numbers of a standing. */
+    /** The largest number of values that describe what a protocol holds. */
     int STANDING_LIMIT = 16;
 
-    /** Most members that are named: those of two views. */
+    /** The largest number of member names: those of two views. */
     int MEMBER_LIMIT = 2 * 255;
 
-    /** Drawn by the member that asks. */
+    /** A random number, chosen by the member that asks. */
     long token();
 
     /** Appends it. */
@@ -73,7 +73,7 @@ public sealed interface ForceFrame {
         }
     }
 
-    /** To the member that holds most: seal the epoch with what you hold, and continue. */
+    /** To the member with the longest log: end the epoch with what you hold, and continue. */
     record Go(long token, long line, boolean insists, boolean isAutomatic, ProtocolStack stack) implements ForceFrame {
         @Override
         public ByteWriter write(ByteWriter out) {
@@ -83,7 +83,7 @@ public sealed interface ForceFrame {
     }
 
     /**
-     * What became of it.
+     * The outcome of the forced change.
      *
      * @param line the new one; 0 if nothing was done
      * @param epoch the one that began

@@ -17,7 +17,7 @@ public final class FrameKind {
     public static final int SUSPECT = 3;
     /** The sender's callbacks lag: [byte 1 to stop submitting, 0 to continue]. */
     public static final int SLOW = 4;
-    /** A node asks to be let in: {@link JoinRequest}. */
+    /** A node asks to be admitted: {@link JoinRequest}. */
     public static final int JOIN_REQUEST = 5;
     /** The answer to it: {@link JoinResponse}. */
     public static final int JOIN_RESPONSE = 6;
@@ -31,9 +31,15 @@ public final class FrameKind {
     public static final int READY = 10;
     /** A node without a link from the receiver asks for one: [text address]. */
     public static final int APPROACH = 11;
-    /** A member of a lesser line or an earlier view, or one that was excluded, asks whether it may give way: {@link Heartbeat} of the asker. */
+    /**
+     * A member of a lesser line or an earlier view, or one that was excluded, asks whether it may yield: {@link
+     * Heartbeat} of the asker.
+     */
     public static final int YIELD_ASK = 12;
-    /** It may: the sender won't give way to that line: [long the asker's line], {@link Heartbeat} of the sender. */
+    /**
+     * The asker may yield, and the sender won't yield to the asker's line: [long the asker's line], {@link Heartbeat}
+     * of the sender.
+     */
     public static final int YIELD_GRANT = 13;
     /** The joiner has named a transfer that the sender does not serve, or no longer does: [long transfer, 0 if the joiner knows none yet]. */
     public static final int ENDED = 14;

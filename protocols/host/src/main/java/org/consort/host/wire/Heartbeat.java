@@ -16,7 +16,7 @@ import org.consort.spi.ByteWriter;
  * @param winner whether its side can continue by the policy
  * @param member whether it is in a view at all; a joiner is not
  * @param receiverIsMember whether the receiver is in that view
- * @param history the sender's group, as others tell it from theirs
+ * @param history identifies the sender's group, so that others can distinguish it from theirs
  */
 public record Heartbeat(
         long line,
@@ -31,10 +31,10 @@ public record Heartbeat(
         History history) {
 
     /**
-     * Tells groups, and parts of one group, apart.
+     * Distinguishes groups, and the sides of one group.
      *
      * @param origin line of the view with which the group was founded
-     * @param entries how many entries of users it has ordered
+     * @param entries how many user entries it has ordered
      * @param digest identifies all views up to the sender's
      * @param minorities see {@link org.consort.host.log.Lineage#minorities}
      * @param receiversNumber number of the view that the receiver was in when the sender last heard from it; 0 if it has not heard from it on this line
@@ -43,7 +43,7 @@ public record Heartbeat(
     public record History(
             long origin, long entries, long digest, long minorities, long receiversNumber, long receiversDigest) {
 
-        /** That of a node without a group. */
+        /** The history of a node without a group. */
         public static final History NONE = new History(0, 0, 0, 0, 0, 0);
     }
 
@@ -51,7 +51,7 @@ public record Heartbeat(
     private static final int MEMBER = 2;
     private static final int RECEIVER = 4;
 
-    /** What a member of this view says if it is in contact with all of it. */
+    /** The heartbeat of a member of this view that is in contact with all other members. */
     public static Heartbeat of(View view, long index, boolean winner, boolean receiverIsMember) {
         return new Heartbeat(
                 view.line(),
@@ -66,22 +66,22 @@ public record Heartbeat(
                 History.NONE);
     }
 
-    /** The same of a member whose group has this history. */
+    /** A copy with this history. */
     public Heartbeat with(History known) {
         return new Heartbeat(line, number, epoch, index, size, eldest, winner, member, receiverIsMember, known);
     }
 
-    /** The same of a member that is in this epoch. */
+    /** A copy with this epoch. */
     public Heartbeat inEpoch(long present) {
         return new Heartbeat(line, number, present, index, size, eldest, winner, member, receiverIsMember, history);
     }
 
-    /** The same of a member that is in contact with only so many. */
+    /** A copy for a member that is in contact with only this many members. */
     public Heartbeat inContactWith(int members) {
         return new Heartbeat(line, number, epoch, index, members, eldest, winner, member, receiverIsMember, history);
     }
 
-    /** What a joiner says. */
+    /** The heartbeat of a joiner. */
     public static Heartbeat ofJoiner() {
         return new Heartbeat(0, 0, 0, 0, 0, 0, false, false, false, History.NONE);
     }
@@ -140,8 +140,9 @@ public record Heartbeat(
     }
 
     /**
-     * Negative if this side was the majority when they went apart, positive if the other was. The first view that counts is the oldest one to which a majority
-     * went on at one side only. This never changes later, whoever dies or cannot be reached.
+     * Negative if this side had the majority when the sides diverged, positive if the other side had. The oldest view
+     * that kept a majority on only one side decides. The result never changes, whichever members die or become
+     * unreachable later.
      */
     private int compareMajorities(Heartbeat other) {
         long ahead = number - other.number;
@@ -155,9 +156,10 @@ public record Heartbeat(
     }
 
     /**
-     * Whether this side continues when it meets the other: the one that was forced more often; the one that has entries; then the
-     * side that can continue by the policy, since a blocked one admits nobody; the one that was the majority when they went apart; the one
-     * with more members, the one with the oldest member, the earlier line, the lesser digest.
+     * Whether this side continues when it meets the other: the one that was forced more often; the one that has
+     * entries; then the side that can continue by the policy, since a blocked one admits nobody; the one that was the
+     * majority when they diverged; the one with more members, the one with the oldest member, the earlier line, the
+     * lesser digest.
      */
     public boolean prevailsOver(Heartbeat other) {
         if (View.forces(line) != View.forces(other.line)) {

@@ -20,24 +20,27 @@ import org.consort.spi.MalformedException;
 public record JoinResponse(
         Verdict verdict, String why, String transport, List<String> addresses, long number, List<String> others) {
 
-    /** Greater incarnations come from no clock: the next ones would soon overflow. */
+    /** No clock produces greater incarnations, and their successors would soon overflow. */
     private static final long NUMBER_LIMIT = Long.MAX_VALUE / 2;
 
     /** The possible answers. */
     public enum Verdict {
-        /** I'm not in the group either. */
+        /** The responder is not in the group either. */
         NOT_IN,
         /** The state is on its way. */
         ACCEPTED,
         /** Not now; ask again. */
         WAIT,
-        /** Not like this; something has to be changed first. */
+        /** The joiner can't be admitted until an operator changes something. */
         REFUSED,
         /** The group knows this incarnation or a later one already: choose a greater one. */
         RENEW,
         /** The group runs on another transport than the one it was asked over: ask there. */
         ELSEWHERE,
-        /** I'm not in the group either, and found it if nobody has it: I'm the first of my seeds. */
+        /**
+         * The responder is not in the group either. It is the first of its own seeds, so it founds the group if none
+         * exists.
+         */
         FOUNDS
     }
 

@@ -11,7 +11,7 @@ import org.consort.spi.MalformedException;
  * @param report what the other members have to know if this node crashes
  * @param others names of the other members, and of those that the group continued without although they may be alive
  * @param addresses of all these, each with the name of its transport
- * @param left whether the member left the group in good order, so that the others have its state
+ * @param left whether the member left the group cleanly, so that the others have its state
  */
 public record LastView(CrashReport report, List<String> others, List<String> addresses, boolean left) {
 

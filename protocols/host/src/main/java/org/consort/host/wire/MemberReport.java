@@ -4,7 +4,7 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A member's status, as it tells the others once a second.
+ * A member's status, as it reports it to the others once a second.
  *
  * @param clock the sender's clock, in nanoseconds since an arbitrary moment
  * @param echo the receiver's clock in its last report, plus the time since that report arrived at the sender; 0 if none has arrived

@@ -29,7 +29,7 @@ public final class ViewCodec {
     /**
      * Reads a view.
      *
-     * @throws MalformedException if it is none
+     * @throws MalformedException if it is malformed
      */
     public static View readView(ByteReader in) {
         long line = in.getLong();
@@ -60,13 +60,13 @@ public final class ViewCodec {
     /**
      * Reads a member.
      *
-     * @throws MalformedException if it is none
+     * @throws MalformedException if it is malformed
      */
     public static Member readMember(ByteReader in) {
         return MemberCodec.read(in);
     }
 
-    /** Reads texts with their number before them. */
+    /** Reads a count, followed by that many texts. */
     public static List<String> texts(ByteReader in) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES);
         List<String> texts = new ArrayList<>();
@@ -76,7 +76,7 @@ public final class ViewCodec {
         return texts;
     }
 
-    /** Appends texts with their number before them. */
+    /** Appends the count of the texts, followed by the texts. */
     public static void texts(ByteWriter out, List<String> texts) {
         out.putInt(texts.size());
         texts.forEach(out::putText);

@@ -1,7 +1,7 @@
 /**
- * What the host writes on the wire and into blocks: byte layouts, their checks, and nothing else.
+ * The byte layouts of the host's frames and log entries, and their validation. These classes keep no state.
  *
- * <p>Read {@link org.consort.host.wire.FrameKind} first. Stateless, but for readers and writers, which belong to one thread.
+ * <p>Read {@link org.consort.host.wire.FrameKind} first, then {@link org.consort.host.wire.Entries}.
  */
 @NullMarked
 package org.consort.host.wire;
