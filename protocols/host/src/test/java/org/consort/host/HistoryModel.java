@@ -1,5 +1,7 @@
 package org.consort.host;
 
+import org.consort.spi.ByteReader;
+
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -77,6 +79,8 @@ final class HistoryModel implements StateMachine {
     final List<View> views = new ArrayList<>();
     final StateMachineContext context;
     boolean stopped;
+/** The name of a method that fails to decode something; empty if none does. */
+String misreadsIn = "";
     /** Whether its state can't be written. */
     boolean isUnreadable;
 
@@ -125,6 +129,7 @@ final class HistoryModel implements StateMachine {
 
     @Override
     public void tallied(Tally tally, long index) {
+decode("tallied");
         tally.answers()
                 .forEach((ordinal, answer) -> tallies.computeIfAbsent(tally.voteId(), b -> new java.util.TreeMap<>())
                         .put(
@@ -136,11 +141,13 @@ final class HistoryModel implements StateMachine {
 
     @Override
     public void alarm(long token) {
+decode("alarm");
         alarms.add(token);
     }
 
     @Override
     public void viewChanged(View view) {
+decode("viewChanged");
         views.add(view);
     }
 
@@ -176,4 +183,6 @@ final class HistoryModel implements StateMachine {
     public void stop() {
         stopped = true;
     }
+
+private void decode(String method) { if (misreadsIn.equals(method)) { ByteReader.of(new byte[1]).getLong(); } }
 }

@@ -32,7 +32,7 @@ public interface MembershipListener {
     }
 
     /** This node has caught up with the log, and asks its sponsor to admit it. */
-    default void admissionRequested() {}
+    default void caughtUp() {}
 
     /** This member is in its first view, and its protocol has started. */
     default void joined(View view, Arrival how) {}

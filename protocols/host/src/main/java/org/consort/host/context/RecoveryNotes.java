@@ -24,7 +24,7 @@ public final class RecoveryNotes {
     private volatile Set<String> others = Set.of();
     private volatile Set<String> remembered = Set.of();
     private volatile String refusal = "";
-    private volatile long without;
+    private volatile long ignoredLine;
     private volatile long taken;
     private volatile Further further = new Further(Long.MIN_VALUE, "");
 
@@ -133,23 +133,23 @@ public final class RecoveryNotes {
     }
 
     /** The next incarnation joins a running group and ignores this node's log, which is of this line. */
-    public void joinWithout(long line) {
-        without = line;
+    public void ignoreLog(long line) {
+        ignoredLine = line;
     }
 
     /** The line of the log that this incarnation has to ignore when it joins; 0 for none. The call clears it. */
-    public long takeWithout() {
-        taken = without;
-        without = 0;
+    public long takeIgnoredLine() {
+        taken = ignoredLine;
+        ignoredLine = 0;
         return taken;
     }
 
     /**
      * The current incarnation ends only to look for the group over another transport. So the result of {@link
-     * #takeWithout} applies to the next incarnation, too.
+     * #takeIgnoredLine} applies to the next incarnation, too.
      */
     public void keepForRedirect() {
-        without = taken;
+        ignoredLine = taken;
     }
 
     /** Whether the next incarnation may look for the group on this network path: if none has done so for a while. Notes that it does. */

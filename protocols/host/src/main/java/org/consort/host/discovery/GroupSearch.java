@@ -141,7 +141,7 @@ public final class GroupSearch {
     }
 
     /** No node was reached at an address. */
-    public void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why) {
+    public void connectFailed(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why) {
         seeds.refused(address.seenFrom(paths.main().transport), refusal, why);
     }
 

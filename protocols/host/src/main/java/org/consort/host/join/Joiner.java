@@ -122,8 +122,8 @@ public final class Joiner {
     }
 
     /** No node was reached at an address. */
-    public void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
-        search.refused(address, refusal, why);
+    public void connectFailed(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
+        search.connectFailed(address, refusal, why);
         if (refusal == ChannelHandler.ConnectFailure.DENIED
                 && address.transport().equals(state.mainPath().transport)) {
             denied = Optional.of(why);
@@ -263,11 +263,11 @@ public final class Joiner {
     // ---- 4. ready
 
     /** This node has caught up. Returns true if it may ask to be admitted: the members would learn of its crash from now on. */
-    boolean requestAdmission() {
+    boolean prepareAdmission() {
         if (!crashReports.isPrepared(() -> tick(context.now()))) {
             return false;
         }
-        membership.requestAdmission();
+        membership.caughtUp();
         return true;
     }
 
@@ -291,7 +291,7 @@ public final class Joiner {
             return;
         }
         HostSettings.Found found = context.settings().found();
-        String loss = whyNotFound();
+        String loss = whyMustNotFound();
         long retained = state.retained().rank();
         boolean mayFound = search.seeds().mayFound(found, state.retained().mayHaveState(), retained);
         if (mayFound && !recovery.hasLog() && loss.isEmpty()) {
@@ -331,7 +331,7 @@ public final class Joiner {
     }
 
     /** Why this node can't know who may have the group's state, and so does not found a group; empty if it can. */
-    private String whyNotFound() {
+    private String whyMustNotFound() {
         if (context.settings().found() == HostSettings.Found.ALWAYS) {
             return "";
         }
@@ -351,7 +351,7 @@ public final class Joiner {
     /** Whether this node founds the group if it does not exist. */
     private boolean founds() {
         return context.settings().found() != HostSettings.Found.NEVER
-                && whyNotFound().isEmpty()
+                && whyMustNotFound().isEmpty()
                 && search.seeds().founds();
     }
 

@@ -347,7 +347,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             // Reported again when it has halved, not at every tick.
             long least = Long.highestOneBit(from.lagBytes()) >> 10;
             context.explain("catching up with the group: at least " + least + " KiB of the log behind");
-        } else if (joiner.requestAdmission()) {
+        } else if (joiner.prepareAdmission()) {
             saidReady = true;
 
             context.explain("caught up and connected; waiting for a view that includes this node");

@@ -83,7 +83,7 @@ public final class GroupSnapshot {
     public static GroupSnapshot take(Head head, StateMachines models) {
         GroupSnapshot snapshot = new GroupSnapshot(head);
         for (StateMachines.Model model : models.all()) {
-            snapshot.models.add(new Part(model.name(), model.machine().snapshot()));
+            snapshot.models.add(new Part(model.name(), model.snapshot()));
         }
         return snapshot;
     }

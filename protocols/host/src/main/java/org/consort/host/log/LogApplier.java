@@ -291,7 +291,7 @@ public final class LogApplier {
                 model.machine().receive(shown);
             }
         } catch (RuntimeException e) {
-            throw new IllegalStateException("model '" + model.name() + "' threw " + e, e);
+            throw model.failure(e);
         }
     }
 

@@ -1,5 +1,8 @@
 package org.consort.host.log;
 
+import org.consort.spi.MalformedException;
+import org.consort.spi.model.Snapshot;
+
 import java.util.Arrays;
 import java.util.List;
 import org.consort.View;
@@ -11,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 public final class StateMachines {
 
     /** One model. */
-    public record Model(String name, int target, StateMachine machine) {}
+    public record Model(String name, int target, StateMachine machine) {
+
+/** Wraps what the machine has thrown, so that it ends the member. A {@link MalformedException} would otherwise pass for a bad frame. */
+IllegalStateException failure(RuntimeException e) { return new IllegalStateException("model '" + name + "' threw " + e, e); }
+
+Snapshot snapshot() { try { return machine.snapshot(); } catch (MalformedException e) { throw failure(e); } }
+}
 
     private final int[] targets;
     private final Model[] byTarget;
@@ -48,15 +57,21 @@ public final class StateMachines {
 
     public void viewChanged(View view) {
         for (Model model : byTarget) {
-            model.machine().viewChanged(view);
+            try { model.machine().viewChanged(view); } catch (RuntimeException e) { throw model.failure(e); }
         }
     }
 
     public void tallied(Tally tally, long index) {
         for (Model model : byTarget) {
-            model.machine().tallied(tally, index);
+            try { model.machine().tallied(tally, index); } catch (RuntimeException e) { throw model.failure(e); }
         }
     }
+
+/** A timer of the model in this slot is due. */
+public void alarm(int slot, long token) {
+Model model = byTarget[slot];
+try { model.machine().alarm(token); } catch (RuntimeException e) { throw model.failure(e); }
+}
 
     public void stop() {
         for (Model model : byTarget) {

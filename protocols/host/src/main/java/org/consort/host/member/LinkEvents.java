@@ -150,7 +150,7 @@ final class LinkEvents {
     /** No node was reached at an address. */
     void refused(String address, ChannelHandler.ConnectFailure refusal, String why, NetworkPath on) {
         if (context.phase() == Phase.JOINING) {
-            joiner.refused(on.address(address), refusal, why, context.now());
+            joiner.connectFailed(on.address(address), refusal, why, context.now());
         } else if (refusal == ChannelHandler.ConnectFailure.DENIED) {
             merge.denied(address, why, context.now());
         }

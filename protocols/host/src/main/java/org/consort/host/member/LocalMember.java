@@ -492,7 +492,7 @@ public final class LocalMember {
             do {
                 recovery.advance(now);
                 stackChange.advance(now);
-                stackChange.tick();
+                stackChange.sendAnswer();
                 driver.reportPeers(now);
                 if (context.phase() == Phase.MEMBER
                         && submissions.hasWaiting()

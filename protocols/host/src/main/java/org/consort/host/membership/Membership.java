@@ -81,9 +81,9 @@ public final class Membership {
     }
 
     /** This node has caught up with the log, and asks to be admitted. */
-    public void requestAdmission() {
+    public void caughtUp() {
         for (MembershipListener listener : listeners) {
-            listener.admissionRequested();
+            listener.caughtUp();
         }
     }
 

@@ -296,7 +296,7 @@ public final class PartitionMerge implements MembershipListener {
             LOG.warn("CONSORT-H206 group={} line={} gives-way-to={}", context.name(), Long.toHexString(line), from.id);
             prepareToYield(from, theirs);
             if (state.isDurable()) {
-                context.notes().joinWithout(line);
+                context.notes().ignoreLog(line);
             }
             context.finish(
                     End.DIVERGED,

@@ -91,6 +91,6 @@ public final class MemberModels {
     public void deadline(long nowNanos) {
         timers.ring(
                 nowNanos,
-                (slot, token) -> applier.models().number(slot).machine().alarm(token));
+                (slot, token) -> applier.models().alarm(slot, token));
     }
 }

@@ -107,7 +107,7 @@ public final class LinearizableReads implements MembershipListener {
     }
 
     @Override
-    public void admissionRequested() {
+    public void caughtUp() {
         open();
     }
 

@@ -1,5 +1,8 @@
 package org.consort.host.ordering;
 
+import org.consort.host.metrics.GroupCounters.Count;
+import org.consort.spi.MalformedException;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -82,7 +85,12 @@ public final class VoteAnswers implements MembershipListener {
 
     /** The log has a tally: gives it to the models. The payload is borrowed. */
     public void tallied(ByteReader in, long index) {
-        Tally tally = read(in);
+        Tally tally;
+try { tally = read(in); } catch (MalformedException e) {
+// Every member rejects the same bytes, so the replicas stay equal.
+context.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
+return;
+}
         if (context.phase() == Phase.MEMBER && tally.answers().containsKey(state.ordinal())) {
             open.remove(tally.voteId());
         }

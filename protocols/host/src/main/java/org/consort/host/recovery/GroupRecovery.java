@@ -127,7 +127,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** The first step of every member, whatever stack is configured: what counts is the stack that the group had, and the log names it. */
     public void begin() {
-        line = context.notes().takeWithout();
+        line = context.notes().takeIgnoredLine();
         ignoresLog = line != 0;
         if (!ignoresLog) {
             step = Step.READING;
@@ -327,7 +327,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             return;
         }
         // The group is running, or other nodes have its log: this node must not found another.
-        context.notes().joinWithout(line);
+        context.notes().ignoreLog(line);
         context.finish(End.RENEWED, "the log of this node's earlier incarnation ends without it: " + why);
     }
 
@@ -410,7 +410,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         if (step != Step.SEEKING) {
             return false;
         }
-        context.notes().joinWithout(line);
+        context.notes().ignoreLog(line);
         context.finish(End.RENEWED, "the group is running; this node joins it, and does not need its old log");
         return true;
     }

@@ -134,27 +134,20 @@ public final class StackChange implements MembershipListener {
                             Outcome.Reason.REFUSED, context.self().name() + " can't: " + clash.get()));
             return;
         }
-        long token = context.environment().random();
-        own.put(token, outcome);
-        submit(new StackEntry.Proposal(token, stack)).thenAccept(result -> {
-            if (result instanceof Outcome.NotExecuted<?> rejected) {
-                context.execute(() -> conclude(token, rejected.asFailure()));
-            }
-        });
+        submitProposal(stack, false, outcome);
     }
 
-    /** This node needs another epoch of the current stack. */
-    public void restart(CompletableFuture<Outcome<StackChangeResult>> outcome) {
-        long token = context.environment().random();
-        own.put(token, outcome);
-        ProtocolStack present = state.namedStack();
-        submit(new StackEntry.Proposal(token, present, true)).thenAccept(result -> {
-            if (!(result instanceof Outcome.Done)) {
-                context.execute(() ->
-                        conclude(token, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, String.valueOf(result))));
-            }
-        });
-    }
+/** Proposes another epoch of the current stack, which the update of a protocol's bundle needs. */
+public void proposeSameStack(CompletableFuture<Outcome<StackChangeResult>> outcome) { submitProposal(state.namedStack(), true, outcome); }
+
+/** If the submission's outcome is unknown, the member is ending, and {@link #giveUp} answers the caller. */
+private void submitProposal(ProtocolStack stack, boolean again, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+long token = context.environment().random();
+own.put(token, outcome);
+submit(new StackEntry.Proposal(token, stack, again)).thenAccept(result -> {
+if (result instanceof Outcome.NotExecuted<?> rejected) { context.execute(() -> conclude(token, rejected.asFailure())); }
+});
+}
 
     private CompletableFuture<Outcome<ByteBuffer>> submit(StackEntry entry) {
         ByteBuffer bytes = ByteBuffer.wrap(entry.write(new ByteWriter()).toBytes());
@@ -198,11 +191,11 @@ public final class StackChange implements MembershipListener {
             decision = Optional.empty();
         }
         if (decision.isPresent()) {
-            applyDecision(decision.get());
+            applyIfRefused(decision.get());
         }
     }
 
-    private void applyDecision(StackVote.Decision decision) {
+    private void applyIfRefused(StackVote.Decision decision) {
         if (decision instanceof StackVote.Decision.Refusal refusal) {
             LOG.info("group={} stack=unchanged why=\"{}\"", context.name(), refusal.why());
             if (vote.pending().isEmpty() && vote.decided().isEmpty()) {
@@ -287,7 +280,7 @@ public final class StackChange implements MembershipListener {
     }
 
     /** Sends the answer that is due, if the submission queue accepts it. */
-    public void tick() {
+    public void sendAnswer() {
         answerIfReady();
         if (vote.pending().isEmpty() || context.now() >= heldUntilNanos) {
             releaseSubmissions();
@@ -311,7 +304,7 @@ public final class StackChange implements MembershipListener {
         return vote.pending().isPresent() && vote.pending().get().token() == token;
     }
 
-    /** When {@link #tick} is to be called at the latest. */
+    /** When {@link #sendAnswer} is to be called at the latest. */
     public long nextDeadlineNanos() {
         return heldUntilNanos;
     }

@@ -101,7 +101,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     private void proposeEpoch() {
         asking = true;
         CompletableFuture<Outcome<StackChangeResult>> outcome = new CompletableFuture<>();
-        stackChange.restart(outcome);
+        stackChange.proposeSameStack(outcome);
         var unused = outcome.thenAccept(decided -> context.execute(() -> {
             asking = false;
             askAgainNanos = context.now() + AGAIN_NANOS;
