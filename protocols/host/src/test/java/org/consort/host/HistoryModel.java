@@ -1,7 +1,5 @@
 package org.consort.host;
 
-import org.consort.spi.ByteReader;
-
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -17,6 +15,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.Outcome;
 import org.consort.View;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Settings;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Model;
@@ -79,8 +78,8 @@ final class HistoryModel implements StateMachine {
     final List<View> views = new ArrayList<>();
     final StateMachineContext context;
     boolean stopped;
-/** The name of a method that fails to decode something; empty if none does. */
-String misreadsIn = "";
+    /** The name of a method that fails to decode something; empty if none does. */
+    String misreadsIn = "";
     /** Whether its state can't be written. */
     boolean isUnreadable;
 
@@ -129,7 +128,7 @@ String misreadsIn = "";
 
     @Override
     public void tallied(Tally tally, long index) {
-decode("tallied");
+        decode("tallied");
         tally.answers()
                 .forEach((ordinal, answer) -> tallies.computeIfAbsent(tally.voteId(), b -> new java.util.TreeMap<>())
                         .put(
@@ -141,13 +140,13 @@ decode("tallied");
 
     @Override
     public void alarm(long token) {
-decode("alarm");
+        decode("alarm");
         alarms.add(token);
     }
 
     @Override
     public void viewChanged(View view) {
-decode("viewChanged");
+        decode("viewChanged");
         views.add(view);
     }
 
@@ -184,5 +183,9 @@ decode("viewChanged");
         stopped = true;
     }
 
-private void decode(String method) { if (misreadsIn.equals(method)) { ByteReader.of(new byte[1]).getLong(); } }
+    private void decode(String method) {
+        if (misreadsIn.equals(method)) {
+            ByteReader.of(new byte[1]).getLong();
+        }
+    }
 }

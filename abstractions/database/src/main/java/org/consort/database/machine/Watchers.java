@@ -81,7 +81,7 @@ final class Watchers {
         wake(machine);
     }
 
-    /** The state machine goes on in a view of this line. */
+    /** The state machine continues in a view of this line. */
     void follow(long inLine) {
         line = inLine;
     }

@@ -85,7 +85,7 @@ final class Watchers {
         index.values().forEach(watcher -> watcher.begin(machine, machine.state().index(), isOther));
     }
 
-    /** The state machine goes on in a view of this line. */
+    /** The state machine continues in a view of this line. */
     void follow(long inLine) {
         line = inLine;
     }

@@ -15,7 +15,7 @@ import org.consort.spi.model.StateMachineContext;
  */
 final class ReplicaRegistration {
 
-    /** How many half seconds to wait before a member founds the service anew: another member may have the state and be about to register. */
+    /** How many half seconds to wait before a member creates the service again: another member may have the state and be about to register. */
     private static final int TIMEOUT_TICKS = 6;
 
     private static final byte[] NOTHING = {};

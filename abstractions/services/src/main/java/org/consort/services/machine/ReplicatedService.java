@@ -25,7 +25,7 @@ import org.consort.spi.replication.StateChange;
  *
  * <p>A replica has one of three roles. It is <em>live</em> if its object serves, <em>dormant</em> if it has the current state but no object, and
  * <em>fetching</em> while it gets the state from another replica. A member that asks to replicate the service and has the state up to that entry of the
- * log is live at once. If no replica is left to get the state from, the next member founds the service anew.
+ * log is live at once. If no replica is left to get the state from, the next member creates the service again.
  */
 final class ReplicatedService implements ReplicationContext {
 

@@ -142,7 +142,7 @@ public final class GroupStatus {
     /** The next incarnation looks for the group on this transport. */
     public void setTransport(String other) {
         if (!transport.equals(other)) {
-            LOG.info("group={} transport={} instead-of={}", name, other, transport);
+            LOG.info("group={} transport={} previous={}", name, other, transport);
         }
         transport = other;
     }

@@ -21,7 +21,8 @@ import org.consort.spi.protocol.ProtocolFactory;
 
 /**
  * The rules by which a member admits a joiner. {@link #refusal} says whether a node may join at all, and {@link #delay} whether it may do
- * so now. The joiner shows the reason to its operator, and asks again. Group's thread.
+ * so now. The joiner shows the reason to its operator, and asks again. The rules do not apply to a node that founds the group, or that
+ * recovers it from disk. Group's thread.
  */
 public final class AdmissionPolicy implements MembershipListener {
 

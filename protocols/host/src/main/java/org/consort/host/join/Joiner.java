@@ -122,7 +122,8 @@ public final class Joiner {
     }
 
     /** No node was reached at an address. */
-    public void connectFailed(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
+    public void connectFailed(
+            TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
         search.connectFailed(address, refusal, why);
         if (refusal == ChannelHandler.ConnectFailure.DENIED
                 && address.transport().equals(state.mainPath().transport)) {
@@ -291,10 +292,10 @@ public final class Joiner {
             return;
         }
         HostSettings.Found found = context.settings().found();
-        String loss = whyMustNotFound();
+        String obstacle = whyMustNotFound();
         long retained = state.retained().rank();
         boolean mayFound = search.seeds().mayFound(found, state.retained().mayHaveState(), retained);
-        if (mayFound && !recovery.hasLog() && loss.isEmpty()) {
+        if (mayFound && !recovery.hasLog() && obstacle.isEmpty()) {
             if (retained > 0) {
                 retainedRestart.restore();
             } else if (models.isUsed()) {
@@ -307,7 +308,8 @@ public final class Joiner {
         search.pause(nowNanos);
         tryOtherLevel();
         if (!recovery.hasLog()) {
-            context.explain(loss.isEmpty() ? search.seeds().explain(found) + retainedRestart.adviceToForce() : loss);
+            context.explain(
+                    obstacle.isEmpty() ? search.seeds().explain(found) + retainedRestart.adviceToForce() : obstacle);
         }
     }
 
@@ -382,10 +384,10 @@ public final class Joiner {
     // ---- if a step fails
 
     /** The transfer from this sponsor makes no progress. The next round tries the other members. */
-    void stalled(MemberId sponsor, boolean spent) {
+    void stalled(MemberId sponsor, boolean mayBeInView) {
         stalls++;
         search.skip(sponsor);
-        restart("the state transfer from " + sponsor + " made no progress", spent);
+        restart("the state transfer from " + sponsor + " made no progress", mayBeInView);
     }
 
     /** How many transfers were restarted because they made no progress. */
@@ -393,8 +395,12 @@ public final class Joiner {
         return stalls;
     }
 
-    /** Joining failed with this sponsor. The next round finds another one, or the same one again. */
-    void restart(String why, boolean spent) {
+    /**
+     * Joining failed with this sponsor. The next round finds another one, or the same one again.
+     *
+     * @param mayBeInView whether this incarnation has asked to be admitted. The node then needs a new one
+     */
+    void restart(String why, boolean mayBeInView) {
         LOG.info("group={} member={} join=restarts why=\"{}\"", context.name(), context.self(), why);
         StateReceiver coming = receiver;
         receiver = null;
@@ -407,7 +413,7 @@ public final class Joiner {
                 state.retained().retain(state, state.view().line());
             }
         }
-        if (spent || recovery.hasLog()) {
+        if (mayBeInView || recovery.hasLog()) {
             context.finish(End.RENEWED, why);
         }
     }

@@ -1,11 +1,10 @@
 package org.consort.host.log;
 
-import org.consort.spi.MalformedException;
-import org.consort.spi.model.Snapshot;
-
 import java.util.Arrays;
 import java.util.List;
 import org.consort.View;
+import org.consort.spi.MalformedException;
+import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +15,19 @@ public final class StateMachines {
     /** One model. */
     public record Model(String name, int target, StateMachine machine) {
 
-/** Wraps what the machine has thrown, so that it ends the member. A {@link MalformedException} would otherwise pass for a bad frame. */
-IllegalStateException failure(RuntimeException e) { return new IllegalStateException("model '" + name + "' threw " + e, e); }
+        /** Wraps what the machine has thrown, so that it ends the member. A {@link MalformedException} would otherwise pass for a bad frame. */
+        IllegalStateException failure(RuntimeException e) {
+            return new IllegalStateException("model '" + name + "' threw " + e, e);
+        }
 
-Snapshot snapshot() { try { return machine.snapshot(); } catch (MalformedException e) { throw failure(e); } }
-}
+        Snapshot snapshot() {
+            try {
+                return machine.snapshot();
+            } catch (MalformedException e) {
+                throw failure(e);
+            }
+        }
+    }
 
     private final int[] targets;
     private final Model[] byTarget;
@@ -57,21 +64,33 @@ Snapshot snapshot() { try { return machine.snapshot(); } catch (MalformedExcepti
 
     public void viewChanged(View view) {
         for (Model model : byTarget) {
-            try { model.machine().viewChanged(view); } catch (RuntimeException e) { throw model.failure(e); }
+            try {
+                model.machine().viewChanged(view);
+            } catch (RuntimeException e) {
+                throw model.failure(e);
+            }
         }
     }
 
     public void tallied(Tally tally, long index) {
         for (Model model : byTarget) {
-            try { model.machine().tallied(tally, index); } catch (RuntimeException e) { throw model.failure(e); }
+            try {
+                model.machine().tallied(tally, index);
+            } catch (RuntimeException e) {
+                throw model.failure(e);
+            }
         }
     }
 
-/** A timer of the model in this slot is due. */
-public void alarm(int slot, long token) {
-Model model = byTarget[slot];
-try { model.machine().alarm(token); } catch (RuntimeException e) { throw model.failure(e); }
-}
+    /** A timer of the model in this slot is due. */
+    public void alarm(int slot, long token) {
+        Model model = byTarget[slot];
+        try {
+            model.machine().alarm(token);
+        } catch (RuntimeException e) {
+            throw model.failure(e);
+        }
+    }
 
     public void stop() {
         for (Model model : byTarget) {

@@ -89,7 +89,7 @@ import org.slf4j.LoggerFactory;
  * ends.
  *
  * <p>This is the only class that knows all parts. It creates them from the bottom up, and says in which order they receive events, frames
- * and time. A part calls only parts that were created before it. The few calls in the other direction are in {@link Upcalls}.
+ * and time. A part calls only parts that were created before it. The few calls in the other direction are at the end of this file.
  *
  * <p>Everything runs on the group's thread, unless a method says otherwise.
  */
@@ -531,7 +531,7 @@ public final class LocalMember {
             return Math.min(next, Math.min(recovery.nextDeadlineNanos(), stackChange.nextDeadlineNanos()));
         }
 
-        /** Any step may change the phase. */
+        /** A step may start or end the membership, so the phase is checked again before the steps that rely on it. */
         @Override
         public void tick(long now) {
 

@@ -293,7 +293,7 @@ public final class PartitionMerge implements MembershipListener {
         // The sender may be in this view: if it was forced, it left the view without the protocol, which could not
         // remove it.
         if (line == state.view().line()) {
-            LOG.warn("CONSORT-H206 group={} line={} gives-way-to={}", context.name(), Long.toHexString(line), from.id);
+            LOG.warn("CONSORT-H206 group={} line={} yields-to={}", context.name(), Long.toHexString(line), from.id);
             prepareToYield(from, theirs);
             if (state.isDurable()) {
                 context.notes().ignoreLog(line);

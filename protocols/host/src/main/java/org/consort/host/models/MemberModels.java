@@ -89,8 +89,6 @@ public final class MemberModels {
 
     /** Runs the timers that are due. */
     public void deadline(long nowNanos) {
-        timers.ring(
-                nowNanos,
-                (slot, token) -> applier.models().alarm(slot, token));
+        timers.ring(nowNanos, (slot, token) -> applier.models().alarm(slot, token));
     }
 }

@@ -1,8 +1,5 @@
 package org.consort.host.ordering;
 
-import org.consort.host.metrics.GroupCounters.Count;
-import org.consort.spi.MalformedException;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,11 +14,13 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.epochs.Epochs;
+import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.state.GroupState;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
 
@@ -86,11 +85,13 @@ public final class VoteAnswers implements MembershipListener {
     /** The log has a tally: gives it to the models. The payload is borrowed. */
     public void tallied(ByteReader in, long index) {
         Tally tally;
-try { tally = read(in); } catch (MalformedException e) {
-// Every member rejects the same bytes, so the replicas stay equal.
-context.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
-return;
-}
+        try {
+            tally = read(in);
+        } catch (MalformedException e) {
+            // Every member rejects the same bytes, so the replicas stay equal.
+            context.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
+            return;
+        }
         if (context.phase() == Phase.MEMBER && tally.answers().containsKey(state.ordinal())) {
             open.remove(tally.voteId());
         }

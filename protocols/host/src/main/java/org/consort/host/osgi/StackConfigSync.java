@@ -82,7 +82,7 @@ final class StackConfigSync {
         }
         Group in = group.get();
         if (!isSame) {
-            LOG.info("group={} seeds={} were={}", in.name(), next.seeds(), before.seeds());
+            LOG.info("group={} seeds={} previous={}", in.name(), next.seeds(), before.seeds());
             try {
                 ConsortNode.seeds(in, next.seeds());
             } catch (IllegalArgumentException e) {

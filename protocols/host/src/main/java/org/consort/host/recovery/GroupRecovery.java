@@ -86,7 +86,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private final Peers peers;
     private final FrameSender sender;
     private final GroupSearch search;
-    private final LogReplay reader;
+    private final LogReader reader;
     private final RecoveryTrigger trigger;
     private final RecoveryTransport transport;
     private final List<RecoveringEpoch> recoveringEpochs = new ArrayList<>();
@@ -117,7 +117,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         this.peers = peers;
         this.sender = sender;
         this.search = search;
-        this.reader = new LogReplay(context, state, storage);
+        this.reader = new LogReader(context, state, storage);
         this.trigger = new RecoveryTrigger(context, state);
         this.transport = new RecoveryTransport(context, state, redirect);
         this.retryNanos = context.settings().timing().joinRetryNanos() / 2;
@@ -140,7 +140,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     // ---- 2. restore
 
-    private void logRead(List<LogReplay.Found> found) {
+    private void logRead(List<LogReader.Found> found) {
         if (found.isEmpty()) {
             step = Step.NOTHING;
             return;
@@ -158,7 +158,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     // ---- 3. resume the protocols
 
-    private void restored(List<LogReplay.Found> found) {
+    private void restored(List<LogReader.Found> found) {
         restoring = false;
         step = Step.SEEKING;
         Optional<String> missing = state.adopt(found.get(found.size() - 1).head());
@@ -178,7 +178,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         }
     }
 
-    private void resume(LogReplay.Found found, boolean isPresent) {
+    private void resume(LogReader.Found found, boolean isPresent) {
         GroupSnapshot.Head head = found.head();
         Optional<Member> self = RecoveringEpoch.memberIn(head.view(), context.self());
         ResolvedStack stack = state.stackOf(head.stack()).orElseThrow();
@@ -204,7 +204,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     // ---- 4. find the other nodes
 
-    /** @param readySinceNanos if this node has a sponsor: since when it waits only for the view with it */
+    /** @param readySinceNanos empty if this node has no sponsor; {@link Long#MAX_VALUE} while it catches up; else since when it waits for its view */
     public void tick(long nowNanos, Optional<Long> readySinceNanos) {
         if (step == Step.SEEKING && context.phase() == Phase.JOINING) {
             explain();

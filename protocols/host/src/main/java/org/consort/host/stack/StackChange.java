@@ -137,17 +137,22 @@ public final class StackChange implements MembershipListener {
         submitProposal(stack, false, outcome);
     }
 
-/** Proposes another epoch of the current stack, which the update of a protocol's bundle needs. */
-public void proposeSameStack(CompletableFuture<Outcome<StackChangeResult>> outcome) { submitProposal(state.namedStack(), true, outcome); }
+    /** Proposes another epoch of the current stack, which the update of a protocol's bundle needs. */
+    public void proposeSameStack(CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        submitProposal(state.namedStack(), true, outcome);
+    }
 
-/** If the submission's outcome is unknown, the member is ending, and {@link #giveUp} answers the caller. */
-private void submitProposal(ProtocolStack stack, boolean again, CompletableFuture<Outcome<StackChangeResult>> outcome) {
-long token = context.environment().random();
-own.put(token, outcome);
-submit(new StackEntry.Proposal(token, stack, again)).thenAccept(result -> {
-if (result instanceof Outcome.NotExecuted<?> rejected) { context.execute(() -> conclude(token, rejected.asFailure())); }
-});
-}
+    /** If the submission's outcome is unknown, the member is ending, and {@link #giveUp} answers the caller. */
+    private void submitProposal(
+            ProtocolStack stack, boolean again, CompletableFuture<Outcome<StackChangeResult>> outcome) {
+        long token = context.environment().random();
+        own.put(token, outcome);
+        submit(new StackEntry.Proposal(token, stack, again)).thenAccept(result -> {
+            if (result instanceof Outcome.NotExecuted<?> rejected) {
+                context.execute(() -> conclude(token, rejected.asFailure()));
+            }
+        });
+    }
 
     private CompletableFuture<Outcome<ByteBuffer>> submit(StackEntry entry) {
         ByteBuffer bytes = ByteBuffer.wrap(entry.write(new ByteWriter()).toBytes());
@@ -195,6 +200,7 @@ if (result instanceof Outcome.NotExecuted<?> rejected) { context.execute(() -> c
         }
     }
 
+    /** An accepted change stays in the vote until the end of its block, see step 4. */
     private void applyIfRefused(StackVote.Decision decision) {
         if (decision instanceof StackVote.Decision.Refusal refusal) {
             LOG.info("group={} stack=unchanged why=\"{}\"", context.name(), refusal.why());
@@ -279,7 +285,7 @@ if (result instanceof Outcome.NotExecuted<?> rejected) { context.execute(() -> c
         }
     }
 
-    /** Sends the answer that is due, if the submission queue accepts it. */
+    /** Called in every duty cycle. Submits the answer that is due, and holds back or releases the submissions behind it. */
     public void sendAnswer() {
         answerIfReady();
         if (vote.pending().isEmpty() || context.now() >= heldUntilNanos) {
@@ -345,7 +351,9 @@ if (result instanceof Outcome.NotExecuted<?> rejected) { context.execute(() -> c
         long epoch = epochs.number() + 1;
         long lastIndex = state.lastIndex();
         pauses.changed(new PauseMeter.Change(epoch, lastIndex, change.stack(), state.namedStack()));
-        boolean migrates = switchTo(change, path.get());
+        state.setStack(next(change.stack(), path.get()), transport);
+        state.stalled("");
+        boolean migrates = migration.commit(change, path.get());
         // No vote waits for this answer. It is the first entry of the new epoch, and so shows that the stack works.
         unsent = new StackEntry.Answer(change.token(), state.view().number(), true, "");
         context.counters().add(Count.STACK_CHANGES);
@@ -355,19 +363,6 @@ if (result instanceof Outcome.NotExecuted<?> rejected) { context.execute(() -> c
                 new Outcome.Done<>(
                         Receipt.NONE,
                         new StackChangeResult(epoch, lastIndex, state.view().line(), List.of())));
-    }
-
-    /** Returns true if the group has moved to another network path. */
-    private boolean switchTo(StackVote.Decision.Change change, NetworkPath path) {
-        state.setStack(next(change.stack(), path), change.stack().transport());
-        state.stalled("");
-        boolean migrates = path != paths.main();
-        if (migrates) {
-            state.applier().moved(change.moved(state.view()));
-            paths.switchTo(path, state.view());
-        }
-        migration.arrived();
-        return migrates;
     }
 
     /** The stack that was prepared for the vote, if that can still be used: its bundle may be about to be removed. */

@@ -12,6 +12,7 @@ import org.consort.Member;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
+import org.consort.host.epochs.StackVote;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.NetworkPaths;
@@ -23,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares this member for a proposed transport. It opens an endpoint there, announces the address with an entry of the log, and links with
- * all members in both directions. Only then does it agree. If it can't, it says which link is missing. The links that the group has now are
- * not touched. Group's thread.
+ * Moves this member to a proposed transport. It opens an endpoint there, announces the address with a log entry, and links with all members
+ * in both directions. Only then does it agree; otherwise it names the missing link. The group's current links stay untouched until
+ * {@link #commit}. {@link StackChange} runs the vote. Group's thread.
  */
 final class TransportMigration {
 
@@ -213,11 +214,17 @@ final class TransportMigration {
                         "it has no link over transport '" + to + "' " + String.join(", nor ", missing)));
     }
 
-    /** The group has moved to the transport. */
-    void arrived() {
+    /** The change is decided, and its epoch has ended. Moves the group to this network path, and returns false if it is on it already. */
+    boolean commit(StackVote.Decision.Change change, NetworkPath path) {
+        boolean migrates = path != paths.main();
+        if (migrates) {
+            state.applier().moved(change.moved(state.view()));
+            paths.switchTo(path, state.view());
+        }
         paths.clearMigrationTarget();
         to = "";
         token = 0;
+        return migrates;
     }
 
     /** The group stays on its transport. */

@@ -130,9 +130,9 @@ final class LogCompactor {
     private void publish(SnapshotFile file, long bytes) {
         try {
             file.publish();
-            LogRecovery.dropGenerationsBefore(disk, file.epochLog(), file.generation());
+            LogFiles.dropGenerationsBefore(disk, file.epochLog(), file.generation());
             if (!continues) {
-                LogRecovery.dropEpochLogsBefore(disk, file.epochLog());
+                LogFiles.dropEpochLogsBefore(disk, file.epochLog());
             }
             context.execute(() -> done(file.generation(), bytes));
         } catch (IOException | RuntimeException | Error e) {

@@ -159,7 +159,7 @@ public final class LogStorage implements EpochLog.Owner {
         long number = compactor.epochLog().number();
         folder.executor().execute(() -> {
             try {
-                LogRecovery.dropEpochLogsBefore(disk, number);
+                LogFiles.dropEpochLogsBefore(disk, number);
             } catch (IOException e) {
                 LOG.warn("CONSORT-H403 group={} old log files can't be deleted: {}", context.name(), e.toString());
             }
@@ -168,7 +168,7 @@ public final class LogStorage implements EpochLog.Owner {
 
     /** Renames everything that is on disk of this line, so that nothing reads or deletes it. Called before an epoch log is written. */
     public void setAside(long line) {
-        String prefix = LogRecovery.ASIDE + Long.toHexString(line) + "-";
+        String prefix = LogFiles.ASIDE + Long.toHexString(line) + "-";
         LOG.warn(
                 "CONSORT-H404 group={} line={} the group was forced to continue without this node's log: the"
                         + " log is kept as {} in {}",
@@ -178,7 +178,7 @@ public final class LogStorage implements EpochLog.Owner {
                 disk.where());
         folder.executor().execute(() -> {
             try {
-                LogRecovery.setAside(disk, prefix);
+                LogFiles.setAside(disk, prefix);
             } catch (IOException e) {
                 LOG.error("CONSORT-H405 group={} the old log can't be set aside", context.name(), e);
             }

@@ -123,7 +123,7 @@ public final class SegmentWriter {
 
     private void begin(long next) throws IOException {
         if (epochLog == 0) {
-            epochLog = LogRecovery.lastEpochLog(disk) + 1;
+            epochLog = LogFiles.lastEpochLog(disk) + 1;
         }
         segment++;
         LogFileName name = new LogFileName(epochLog, next, segment);

@@ -79,7 +79,7 @@ public final class SnapshotFile {
     public void publish() throws IOException {
         disk.rename(name.unfinished(), name.text());
         disk.forceNames();
-        LogRecovery.mark(disk);
+        LogFiles.mark(disk);
     }
 
     /**

@@ -4,7 +4,7 @@
  * that may block.
  *
  * <p>Read {@link org.consort.host.storage.LogStorage} first. {@link org.consort.host.storage.RecordBatch} has the
- * format, and {@link org.consort.host.storage.LogRecovery} reads it after a restart.
+ * format, and {@link org.consort.host.storage.LogFiles} reads it after a restart.
  */
 @NullMarked
 package org.consort.host.storage;

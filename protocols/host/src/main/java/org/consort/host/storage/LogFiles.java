@@ -12,7 +12,7 @@ import org.consort.host.runtime.Disk;
  * Reads the log that a node's earlier processes left on disk. It drops what was never reported as stable, and refuses a damaged log. It
  * changes nothing on disk, except for files that no recovery could ever need.
  */
-public final class LogRecovery {
+public final class LogFiles {
 
     /** Prefix of the names of files that are no longer part of a log. */
     public static final String ASIDE = "aside-";
@@ -25,7 +25,7 @@ public final class LogRecovery {
     private final Disk disk;
     private final List<String> names;
 
-    private LogRecovery(Disk disk) throws IOException {
+    private LogFiles(Disk disk) throws IOException {
         this.disk = disk;
         this.names = disk.names();
     }
@@ -38,7 +38,7 @@ public final class LogRecovery {
      * @throws IOException if the disk can't be read
      */
     public static List<EpochLogFiles> read(Disk disk) throws IOException {
-        return new LogRecovery(disk).epochLogs();
+        return new LogFiles(disk).epochLogs();
     }
 
     /** The highest number of an epoch log that has a file here. */

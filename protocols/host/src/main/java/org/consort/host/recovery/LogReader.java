@@ -12,7 +12,7 @@ import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.CorruptLogException;
 import org.consort.host.storage.EpochLogFiles;
-import org.consort.host.storage.LogRecovery;
+import org.consort.host.storage.LogFiles;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.storage.SnapshotFile;
 import org.slf4j.Logger;
@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads this node's log, and restores the models from its newest snapshot. A damaged log ends the member, with the reason and what to do.
  */
-final class LogReplay {
+final class LogReader {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
     private static final long RETRY_NANOS = 5_000_000_000L;
 
     /** What was read of one epoch log. */
@@ -33,7 +33,7 @@ final class LogReplay {
     private final GroupState state;
     private final LogStorage storage;
 
-    LogReplay(MemberContext context, GroupState state, LogStorage storage) {
+    LogReader(MemberContext context, GroupState state, LogStorage storage) {
         this.context = context;
         this.state = state;
         this.storage = storage;
@@ -44,11 +44,11 @@ final class LogReplay {
         try {
             storage.owner().check(storage.disk());
             List<Found> found = new ArrayList<>();
-            for (EpochLogFiles files : LogRecovery.read(storage.disk())) {
+            for (EpochLogFiles files : LogFiles.read(storage.disk())) {
                 found.add(new Found(
                         files, SnapshotFile.read(storage.disk(), files.snapshotFile(), GroupSnapshot::readHead)));
             }
-            context.notes().onlySetAside(found.isEmpty() && LogRecovery.hasSetAside(storage.disk()));
+            context.notes().onlySetAside(found.isEmpty() && LogFiles.hasSetAside(storage.disk()));
             context.execute(() -> then.accept(found));
         } catch (DiskInUseException e) {
             LOG.warn("CONSORT-H407 group={} member={} waits: {}", context.name(), context.self(), e.getMessage());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files as the system keeps them, cut and damaged at every byte. */
-class LogRecoveryTest {
+class LogFilesTest {
 
     private static final String FIRST = "000001-000001-000001.log";
 
@@ -51,7 +51,7 @@ class LogRecoveryTest {
     void reads_nothing_where_no_snapshot_is_complete() throws IOException {
         write(1, "a");
 
-        assertTrue(LogRecovery.read(disk).isEmpty());
+        assertTrue(LogFiles.read(disk).isEmpty());
     }
 
     @Test
@@ -62,12 +62,12 @@ class LogRecoveryTest {
         snapshot.publish();
         Files.delete(folder.resolve("000001-000001.snapshot"));
 
-        CorruptLogException refused = assertThrows(CorruptLogException.class, () -> LogRecovery.read(disk));
+        CorruptLogException refused = assertThrows(CorruptLogException.class, () -> LogFiles.read(disk));
         assertTrue(refused.getMessage().contains("the snapshot is missing"), refused.getMessage());
 
         // A log that is set aside has none either.
-        LogRecovery.setAside(disk, LogRecovery.ASIDE);
-        assertTrue(LogRecovery.read(disk).isEmpty());
+        LogFiles.setAside(disk, LogFiles.ASIDE);
+        assertTrue(LogFiles.read(disk).isEmpty());
     }
 
     /** The mark says that all before it is stable; the batch behind it was acknowledged and is whole. */
@@ -171,7 +171,7 @@ class LogRecoveryTest {
         write(1, "a");
         write(1, "b");
         publish();
-        EpochLogFiles files = LogRecovery.read(disk).get(0);
+        EpochLogFiles files = LogFiles.read(disk).get(0);
         writer.close();
         writer = new SegmentWriter(disk, 1 << 20);
         writer.goOnBehind(files);
@@ -198,7 +198,7 @@ class LogRecoveryTest {
 
     private List<String> read() throws IOException {
         List<String> read = new ArrayList<>();
-        List<EpochLogFiles> epochLogs = LogRecovery.read(disk);
+        List<EpochLogFiles> epochLogs = LogFiles.read(disk);
         epochLogs.get(epochLogs.size() - 1).replay((slab, offset, length) -> {
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < length; i++) {
