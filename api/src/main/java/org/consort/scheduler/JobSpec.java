@@ -50,9 +50,7 @@ public record JobSpec(
         command = List.copyOf(command);
         environment = Collections.unmodifiableMap(new TreeMap<>(environment));
         after = List.copyOf(after);
-        check(
-                ID.matcher(id).matches(),
-                "'" + id + "' is not a valid job id: use 1 to 64 letters, digits, '.', '_' or '-'");
+        checkId(id);
         check(!command.isEmpty() && !command.get(0).isEmpty(), "job '" + id + "' has no command");
         check(
                 after.size() <= MAX_COUNT,
@@ -71,6 +69,18 @@ public record JobSpec(
                 length <= MAX_COMMAND_LENGTH,
                 "job '" + id + "' has " + length + " characters; the limit is " + MAX_COMMAND_LENGTH
                         + ": use a script");
+    }
+
+    /**
+     * Returns the id if it is valid.
+     *
+     * @throws IllegalArgumentException unless it has 1 to 64 characters of {@code [A-Za-z0-9._-]}
+     */
+    public static String checkId(String id) {
+        check(
+                id != null && ID.matcher(id).matches(),
+                "'" + id + "' is not a valid job id: use 1 to 64 letters, digits, '.', '_' or '-'");
+        return id;
     }
 
     /** A job that runs a program once, at any member, with a random id. */

@@ -12,6 +12,7 @@ import org.consort.RejectedException;
  * <p>The scheduler is an OSGi service with the property {@code consort.group}, on each node that has a configuration
  * {@code org.consort.scheduler-NAME.cfg}. All members give the same answers. No method blocks. A future that fails does so with a
  * {@link ConsortException}, which says whether anything was done. A {@link RejectedException} has a {@link SchedulerError}.
+ * Methods throw {@link IllegalArgumentException} if an id is not {@linkplain JobSpec#checkId valid}.
  */
 public interface Scheduler {
 
@@ -27,7 +28,7 @@ public interface Scheduler {
      */
     CompletableFuture<Job> cancel(String id);
 
-    /** Completes when the job has finished. */
+    /** Completes when the job has finished. Fails if there is no such job, or if it can't be read; the job itself is not affected. */
     CompletableFuture<Job> finished(String id);
 
     /** Reads a job linearizably. The result is empty if there is no job with this id, or if it was removed. */

@@ -13,10 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.consort.ConsortException;
 import org.consort.NotExecutedException;
+import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.RejectedException;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
+import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerError;
 
@@ -79,7 +81,7 @@ final class JobHandlers {
     private static ApiResponse show(ApiRequest request) throws InterruptedException {
         checkReader(request);
         Scheduler scheduler = scheduler(request);
-        String id = request.variable("job");
+        String id = id(request);
         Optional<Duration> wait = request.query().number("waitMillis").map(Duration::ofMillis);
         if (wait.isEmpty()) {
             return ApiResponse.of(facts(answer(request, scheduler.job(id)).orElseThrow(() -> none(id))));
@@ -98,6 +100,10 @@ final class JobHandlers {
         return ApiResponse.later(response, () -> end.cancel(false));
     }
 
+    private static String id(ApiRequest request) {
+        return request.ask(() -> JobSpec.checkId(request.variable("job")));
+    }
+
     private static Problem none(String id) {
         return refused(
                 new RejectedException(SchedulerError.NO_SUCH_JOB, "job '" + id + "' does not exist or has expired"));
@@ -105,7 +111,7 @@ final class JobHandlers {
 
     private static ApiResponse output(ApiRequest request) throws InterruptedException {
         checkReader(request);
-        String id = request.variable("job");
+        String id = id(request);
         Scheduler scheduler = scheduler(request);
         Optional<JobOutput> output = answer(request, scheduler.output(id));
         if (output.isEmpty()) {
@@ -139,7 +145,7 @@ final class JobHandlers {
 
     private static ApiResponse cancel(ApiRequest request) throws InterruptedException {
         request.wantToken(COMMANDS);
-        return ApiResponse.of(facts(answer(request, scheduler(request).cancel(request.variable("job")))));
+        return ApiResponse.of(facts(answer(request, scheduler(request).cancel(id(request)))));
     }
 
     private static Map<String, Object> facts(Job job) {
@@ -190,6 +196,9 @@ final class JobHandlers {
         }
         if (no instanceof OutcomeUnknownException) {
             return Refusals.unknown(no.detail());
+        }
+        if (no instanceof NotExecutedException permanent && permanent.reason() == Outcome.Reason.REFUSED) {
+            return Refusals.rejected(permanent.reason(), no.detail());
         }
         String reason =
                 no instanceof RejectedException rejected ? rejected.errorCode().name() : "UNAVAILABLE";

@@ -1,6 +1,8 @@
 package org.consort.scheduler.node;
 
+import java.util.Set;
 import org.consort.ConsortException;
+import org.consort.ErrorCode;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.RejectedException;
@@ -9,6 +11,10 @@ import org.consort.scheduler.SchedulerError;
 
 /** Translates failures of the database for callers of the scheduler. */
 final class DatabaseOutcomes {
+
+    /** The rejections that a retry would only repeat. */
+    private static final Set<ErrorCode> PERMANENT =
+            Set.of(DatabaseError.BODY_FAILED, DatabaseError.LIMIT, DatabaseError.MALFORMED);
 
     private DatabaseOutcomes() {}
 
@@ -28,6 +34,12 @@ final class DatabaseOutcomes {
         if (rejected.isRejected(DatabaseError.QUOTA)) {
             throw new RejectedException(
                     SchedulerError.FULL, "the group's database, which stores the jobs, is full: " + rejected.detail());
+        }
+        if (PERMANENT.contains(rejected.errorCode())) {
+            throw new NotExecutedException(
+                    Outcome.Reason.REFUSED,
+                    "the group's database rejected the request: " + rejected.detail(),
+                    rejected.exception());
         }
         throw new NotExecutedException(
                 Outcome.Reason.BUSY,

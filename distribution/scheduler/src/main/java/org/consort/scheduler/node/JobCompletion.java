@@ -28,7 +28,12 @@ final class JobCompletion implements WatchListener {
     /** The watch has missed changes, so the row has to be read. */
     @Override
     public void compacted(long after, long to) {
-        var unused = table.job(id).thenAccept(this::look);
+        failWith(table.job(id).thenAccept(this::look));
+    }
+
+    /** If the step fails, so does the future: nothing else may ever complete it. */
+    void failWith(CompletableFuture<?> step) {
+        var unused = step.handle((value, error) -> error != null && end.completeExceptionally(error));
     }
 
     /** Checks the current state of the job. If it was forgotten, its result is no longer known. */

@@ -156,19 +156,15 @@ final class JobTable {
 
     /** Completes the future when the job has finished, or exceptionally if the job does not exist. */
     void whenFinished(String id, CompletableFuture<Job> end) {
-        var unused = job(id).whenComplete((found, error) -> {
-            if (error != null) {
-                end.completeExceptionally(error);
-                return;
-            }
-            JobCompletion completion = new JobCompletion(this, id, end);
+        JobCompletion completion = new JobCompletion(this, id, end);
+        completion.failWith(job(id).thenAccept(found -> {
             completion.look(found);
             if (!end.isDone()) {
                 Watch since = Watch.from(found.orElseThrow().index(), JOBS, KeyRange.only(Key.of(id)));
                 Registration watching = database.watch(since, completion);
-                var unusedToo = end.whenComplete((job, failure) -> watching.close());
+                var unused = end.whenComplete((job, failure) -> watching.close());
             }
-        });
+        }));
     }
 
     /** Watches all changes of jobs, from the oldest that is still available. */

@@ -35,11 +35,12 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     @Override
     public CompletableFuture<Job> cancel(String id) {
-        return guarded(table.change(id, job -> JobLifecycle.cancelled(job, JobTable.now())));
+        return guarded(table.change(JobSpec.checkId(id), job -> JobLifecycle.cancelled(job, JobTable.now())));
     }
 
     @Override
     public CompletableFuture<Job> finished(String id) {
+        JobSpec.checkId(id);
         CompletableFuture<Job> end = future();
         waiting.add(end);
         var unused = end.whenComplete((job, error) -> waiting.remove(end));
@@ -49,7 +50,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<Job>> job(String id) {
-        return guarded(table.job(id));
+        return guarded(table.job(JobSpec.checkId(id)));
     }
 
     @Override
@@ -63,7 +64,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<JobOutput>> output(String id) {
-        return guarded(runner.output(id))
+        return guarded(runner.output(JobSpec.checkId(id)))
                 .thenCompose(here -> here.isPresent() ? CompletableFuture.completedFuture(here) : table.output(id));
     }
 

@@ -8,6 +8,7 @@ import static org.consort.scheduler.Job.State.RUNNING;
 import static org.consort.scheduler.Job.State.SKIPPED;
 import static org.consort.scheduler.Job.State.SUCCEEDED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -90,6 +91,41 @@ class SchedulerTest {
         }
         get(scheduler.submit(JobSpec.of("true").id("later")));
         assertEquals(SUCCEEDED, get(scheduler.finished("later")).state());
+    }
+
+    @Test
+    void an_invalid_id_is_an_illegal_argument() {
+        Scheduler scheduler = members.at(0);
+        for (String id : new String[] {null, "", "x".repeat(2000)}) {
+            assertThrows(IllegalArgumentException.class, () -> scheduler.cancel(id));
+            assertThrows(IllegalArgumentException.class, () -> scheduler.finished(id));
+            assertThrows(IllegalArgumentException.class, () -> scheduler.job(id));
+            assertThrows(IllegalArgumentException.class, () -> scheduler.output(id));
+        }
+    }
+
+    @Test
+    void a_request_for_an_unreadable_job_is_not_retryable() throws Exception {
+        get(members.at(0).jobs());
+        get(members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("garbled"), new byte[] {'?'}));
+
+        assertEquals(Outcome.Reason.REFUSED, whyNotExecuted(members.at(0).cancel("garbled")));
+    }
+
+    @Test
+    void finished_fails_if_the_job_cannot_be_read_after_a_gap_in_the_watch() throws Exception {
+        CompletableFuture<Job> end = new CompletableFuture<>();
+        JobTable table = new JobTable(members.group(2).get(Database.class));
+        members.leave(2);
+
+        new JobCompletion(table, "job", end).compacted(1, 2);
+
+        assertEquals(Outcome.Reason.NOT_A_MEMBER, whyNotExecuted(end));
+    }
+
+    private static Outcome.Reason whyNotExecuted(CompletableFuture<?> request) throws Exception {
+        return assertInstanceOf(Outcome.NotExecuted.class, get(Outcome.of(request)))
+                .reason();
     }
 
     @Test
