@@ -9,13 +9,13 @@ import org.consort.Receipt;
  *
  * @param receipt the position of the change in the log
  * @param decidedAt the index of the entry that decided it
- * @param outcome whether it was committed
+ * @param status whether it was committed
  * @param results the results of its targets, oldest member first; for an inline change, only the submitter's result
  */
-public record Decision(Receipt receipt, long decidedAt, Outcome outcome, List<Result> results) {
+public record Decision(Receipt receipt, long decidedAt, Status status, List<Result> results) {
 
     /** Whether a change was committed. */
-    public enum Outcome {
+    public enum Status {
         /** The rule was met; all members commit. */
         COMMITTED,
         /** The rule was not met; members that prepared the change roll it back. */
@@ -27,12 +27,12 @@ public record Decision(Receipt receipt, long decidedAt, Outcome outcome, List<Re
     /** Copies the list. */
     public Decision {
         Objects.requireNonNull(receipt);
-        Objects.requireNonNull(outcome);
+        Objects.requireNonNull(status);
         results = List.copyOf(results);
     }
 
     /** Returns whether the change was committed. An inline change is always committed; if its handler threw, its result is a failure. */
     public boolean committed() {
-        return outcome == Outcome.COMMITTED;
+        return status == Status.COMMITTED;
     }
 }

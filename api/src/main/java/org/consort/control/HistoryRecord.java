@@ -11,7 +11,7 @@ import org.consort.Receipt;
  * @param decidedAt index of the entry that decided it
  * @param type the change type
  * @param origin the member that submitted it
- * @param outcome whether it was committed
+ * @param status whether it was committed
  * @param hash SHA-256 over the previous hash, the change, its results and its decision, in hexadecimal digits
  */
 public record HistoryRecord(
@@ -20,5 +20,5 @@ public record HistoryRecord(
         long decidedAt,
         String type,
         MemberId origin,
-        Decision.Outcome outcome,
+        Decision.Status status,
         String hash) {}

@@ -62,7 +62,7 @@ class HistoryTest {
                         i,
                         "type",
                         new MemberId("a", 1),
-                        Decision.Outcome.COMMITTED,
+                        Decision.Status.COMMITTED,
                         letters.substring(0, i + 1)))
                 .toList();
         return new History(new HistoryHead(letters.length(), letters), records);

@@ -139,11 +139,11 @@ public final class DemoMember implements GroupListener {
                 .thenAccept(conclusion -> {
                     long micros = (System.nanoTime() - began) / 1000;
                     if (conclusion instanceof Outcome.Done<Decision> decided) {
-                        Decision.Outcome outcome = decided.value().outcome();
+                        Decision.Status status = decided.value().status();
                         link.send(
-                                outcome == Decision.Outcome.COMMITTED
+                                status == Decision.Status.COMMITTED
                                         ? "done " + token + " " + number + " " + micros
-                                        : "rejected " + token + " " + number + " " + outcome);
+                                        : "rejected " + token + " " + number + " " + status);
                     } else if (conclusion instanceof Outcome.NotExecuted<?> rejected) {
                         link.send("rejected " + token + " " + number + " " + rejected.reason());
                     } else {

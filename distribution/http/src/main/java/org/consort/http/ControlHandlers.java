@@ -61,7 +61,7 @@ final class ControlHandlers {
         facts.put("decidedAt", record.decidedAt());
         facts.put("type", record.type());
         facts.put("origin", record.origin().name());
-        facts.put("decision", record.outcome());
+        facts.put("decision", record.status());
         facts.put("hash", record.hash());
         return facts;
     }
@@ -79,7 +79,7 @@ final class ControlHandlers {
                         request, () -> request.model(Control.class).submit(change))
                 .value();
         Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("decision", decision.outcome());
+        facts.put("decision", decision.status());
         facts.put("decidedAt", decision.decidedAt());
         facts.put(
                 "results",

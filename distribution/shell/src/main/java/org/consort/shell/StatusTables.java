@@ -82,8 +82,7 @@ final class StatusTables {
         TextTable table = new TextTable("number", "receipt", "decided", "type", "origin", "outcome", "hash");
         for (HistoryRecord each : records.subList(Math.max(0, records.size() - last), records.size())) {
             String hash = json ? each.hash() : each.hash().substring(0, 12);
-            table.row(
-                    each.number(), each.receipt(), each.decidedAt(), each.type(), each.origin(), each.outcome(), hash);
+            table.row(each.number(), each.receipt(), each.decidedAt(), each.type(), each.origin(), each.status(), hash);
         }
         if (!json) {
             out.println(

@@ -185,7 +185,7 @@ final class ControlApi implements Control {
                 : new Result(self, Result.Kind.FAILED, Handler.EMPTY, InlineChangeCodec.reason(bytes));
         return new Outcome.Done<>(
                 done.receipt(),
-                new Decision(done.receipt(), done.receipt().index(), Decision.Outcome.COMMITTED, List.of(result)));
+                new Decision(done.receipt(), done.receipt().index(), Decision.Status.COMMITTED, List.of(result)));
     }
 
     private static Set<String> checked(Set<String> resources) {

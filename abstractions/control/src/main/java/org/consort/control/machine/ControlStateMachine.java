@@ -175,7 +175,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         InlineChangeCodec.Done done =
                 handlerRegistry.inline(new ChangeExecution(type, in.getRestView(), receipt, entry.sender()));
         chain.append(
-                new HashChain.Facts(receipt, entry.index(), type, entry.sender(), Decision.Outcome.COMMITTED),
+                new HashChain.Facts(receipt, entry.index(), type, entry.sender(), Decision.Status.COMMITTED),
                 whole,
                 NO_RESULTS.duplicate());
         counters.committed.increment();
@@ -244,7 +244,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     private void conclude(PendingChange change, long index) {
         Optional<Boolean> verdict = change.verdict();
         if (verdict.isPresent()) {
-            decide(change, verdict.get() ? Decision.Outcome.COMMITTED : Decision.Outcome.ROLLED_BACK, index);
+            decide(change, verdict.get() ? Decision.Status.COMMITTED : Decision.Status.ROLLED_BACK, index);
         } else if (change.awaitsJudgement() && change.takeJudgement()) {
             judge(change);
         }
@@ -256,7 +256,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         PendingChange change = pending.get(index);
         if (change != null) {
             boolean met = DecisionArithmetic.isMet(change.proposal().rule(), change.results());
-            decide(change, met ? Decision.Outcome.COMMITTED : Decision.Outcome.EXPIRED, entry.index());
+            decide(change, met ? Decision.Status.COMMITTED : Decision.Status.EXPIRED, entry.index());
         }
         return NOTHING;
     }
@@ -267,7 +267,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         in.atEnd();
         PendingChange change = pending.get(index);
         if (change != null && change.awaitsJudgement()) {
-            decide(change, commits ? Decision.Outcome.COMMITTED : Decision.Outcome.ROLLED_BACK, entry.index());
+            decide(change, commits ? Decision.Status.COMMITTED : Decision.Status.ROLLED_BACK, entry.index());
         }
         return NOTHING;
     }
@@ -288,17 +288,17 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         context().callAfter(AGAIN_NANOS, change.index() << 1 | 1);
     }
 
-    private void decide(PendingChange change, Decision.Outcome outcome, long index) {
+    private void decide(PendingChange change, Decision.Status status, long index) {
         List<Result> results = change.results();
-        Decision decision = new Decision(change.receipt(), index, outcome, results);
+        Decision decision = new Decision(change.receipt(), index, status, results);
         pending.remove(change.index());
         pendingBytes -= change.entry().remaining();
         String type = change.proposal().type();
         chain.append(
-                new HashChain.Facts(change.receipt(), index, type, change.origin(), outcome),
+                new HashChain.Facts(change.receipt(), index, type, change.origin(), status),
                 change.entry(),
                 new ByteWriter(256).putList(results, ValueCodec::result).buffer());
-        count(outcome);
+        count(status);
         if (!type.equals(HEADS)) {
             handlerRegistry.settle(change, decision);
         }
@@ -320,8 +320,8 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         }
     }
 
-    private void count(Decision.Outcome outcome) {
-        switch (outcome) {
+    private void count(Decision.Status status) {
+        switch (status) {
             case COMMITTED -> counters.committed.increment();
             case ROLLED_BACK -> counters.rolledBack.increment();
             case EXPIRED -> counters.expired.increment();

@@ -36,7 +36,7 @@ final class HashChain {
     }
 
     /** What the hash covers besides the bytes of the change. */
-    record Facts(Receipt receipt, long decidedAt, String type, MemberId origin, Decision.Outcome outcome) {}
+    record Facts(Receipt receipt, long decidedAt, String type, MemberId origin, Decision.Status status) {}
 
     /** One kept record; the array is never changed. */
     record Link(long number, Facts facts, byte[] hash) {}
@@ -49,7 +49,7 @@ final class HashChain {
         long number = tip.count + 1;
         fixed.clear();
         fixed.putLong(number).putLong(facts.receipt.epoch()).putLong(facts.receipt.index());
-        fixed.putLong(facts.decidedAt).put((byte) facts.outcome.ordinal()).putLong(facts.origin.incarnation());
+        fixed.putLong(facts.decidedAt).put((byte) facts.status.ordinal()).putLong(facts.origin.incarnation());
         fixed.putInt(change.remaining());
         digest.update(tip.hash);
         digest.update(fixed.array());
@@ -83,8 +83,8 @@ final class HashChain {
         List<HistoryRecord> records = new ArrayList<>();
         for (Link link : links(now)) {
             Facts f = link.facts;
-            records.add(new HistoryRecord(
-                    link.number, f.receipt, f.decidedAt, f.type, f.origin, f.outcome, hex(link.hash)));
+            records.add(
+                    new HistoryRecord(link.number, f.receipt, f.decidedAt, f.type, f.origin, f.status, hex(link.hash)));
         }
         return new History(new HistoryHead(now.count, hex(now.hash)), records);
     }

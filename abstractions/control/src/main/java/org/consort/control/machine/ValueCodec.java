@@ -70,13 +70,13 @@ final class ValueCodec {
         out.putLong(decision.receipt().epoch())
                 .putLong(decision.receipt().index())
                 .putLong(decision.decidedAt());
-        out.putByte(decision.outcome().ordinal()).putList(decision.results(), ValueCodec::result);
+        out.putByte(decision.status().ordinal()).putList(decision.results(), ValueCodec::result);
     }
 
     static Decision decision(ByteReader in) {
         Receipt receipt = new Receipt(in.getLong(), in.getLong());
         long decidedAt = in.getLong();
-        return new Decision(receipt, decidedAt, outcome(in), in.getList(Limits.TARGETS, ValueCodec::result));
+        return new Decision(receipt, decidedAt, status(in), in.getList(Limits.TARGETS, ValueCodec::result));
     }
 
     static void link(ByteWriter out, HashChain.Link link) {
@@ -86,7 +86,7 @@ final class ValueCodec {
                 .putLong(facts.receipt().index());
         out.putLong(facts.decidedAt()).putText(facts.type());
         out.putId(facts.origin());
-        out.putByte(facts.outcome().ordinal()).putRaw(link.hash());
+        out.putByte(facts.status().ordinal()).putRaw(link.hash());
     }
 
     static HashChain.Link link(ByteReader in) {
@@ -95,7 +95,7 @@ final class ValueCodec {
         long decidedAt = in.getLong();
         String type = in.getText(ChangeProposal.NAME_BYTES);
         MemberId origin = in.getId();
-        HashChain.Facts facts = new HashChain.Facts(receipt, decidedAt, type, origin, outcome(in));
+        HashChain.Facts facts = new HashChain.Facts(receipt, decidedAt, type, origin, status(in));
         return new HashChain.Link(number, facts, hash(in));
     }
 
@@ -103,8 +103,8 @@ final class ValueCodec {
         return in.getRaw(HashChain.HASH_BYTES);
     }
 
-    private static Decision.Outcome outcome(ByteReader in) {
-        return Decision.Outcome.values()[ordinal(in, Decision.Outcome.values().length)];
+    private static Decision.Status status(ByteReader in) {
+        return Decision.Status.values()[ordinal(in, Decision.Status.values().length)];
     }
 
     private static int ordinal(ByteReader in, int bound) {

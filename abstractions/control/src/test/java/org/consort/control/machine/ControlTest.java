@@ -77,7 +77,7 @@ class ControlTest {
 
         assertEquals("COMMITTED SUCCEEDED", summary(decision).substring(0, 19));
         Decision all = decideAll();
-        assertEquals("ROLLED_BACK", all.outcome().name());
+        assertEquals("ROLLED_BACK", all.status().name());
         assertTrue(all.results().stream().anyMatch(r -> r.reason().contains("no handler for change type 'at-b'")));
     }
 
@@ -169,7 +169,7 @@ class ControlTest {
         log.members.values().forEach(TestMember::fireTimers);
         log.settle();
 
-        assertEquals(Decision.Outcome.EXPIRED, conclusion.join().orThrow().outcome());
+        assertEquals(Decision.Status.EXPIRED, conclusion.join().orThrow().status());
     }
 
     @Test
@@ -378,6 +378,6 @@ class ControlTest {
 
     private static String summary(Decision decision) {
         String kinds = decision.results().stream().map(r -> r.kind().name()).collect(Collectors.joining(" "));
-        return (decision.outcome() + " " + kinds).trim();
+        return (decision.status() + " " + kinds).trim();
     }
 }

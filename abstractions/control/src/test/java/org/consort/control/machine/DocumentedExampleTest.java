@@ -26,8 +26,8 @@ class DocumentedExampleTest {
         var older = RollingUpgrade.to("1.5", log.get("c").group());
         log.settle();
 
-        assertEquals(Decision.Outcome.COMMITTED, newer.join().outcome());
-        assertEquals(Decision.Outcome.ROLLED_BACK, older.join().outcome());
+        assertEquals(Decision.Status.COMMITTED, newer.join().status());
+        assertEquals(Decision.Status.ROLLED_BACK, older.join().status());
         assertEquals("1.5 is not newer than 2.0", older.join().results().get(0).reason());
         handlers.forEach(handler -> assertEquals("2.0", handler.version()));
     }
