@@ -13,7 +13,7 @@ import org.consort.spi.model.ModelFactory;
  * try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "7800"))) {
  *     Group group = node.join(GroupSettings.named("orders").seeds("127.0.0.1:7800", "127.0.0.1:7801"));
  *     group.joined().join();
- *     group.submit(ByteBuffer.wrap(bytes)).join().orThrow();
+ *     group.submit(ByteBuffer.wrap(bytes)).join();
  * }
  * }</pre>
  */

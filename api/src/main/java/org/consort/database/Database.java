@@ -83,8 +83,8 @@ public interface Database {
      * everything that was acknowledged anywhere before the call. The commit checks that what the body has read has not changed. After a
      * conflict, the transaction waits up to about a minute for other transactions on the same rows, and then runs the body again. After
      * {@code database.transact.attempts} attempts, it is rejected with {@link DatabaseError#CONFLICT}. If the body throws, the transaction
-     * is rejected with {@link DatabaseError#BODY_FAILED}, and the cause is what the body threw. A transaction that writes nothing needs no
-     * log entry.
+     * is rejected with {@link DatabaseError#BODY_FAILED}, and the cause is what the body threw. If it reads or writes a missing table, it is
+     * rejected with {@link DatabaseError#NO_SUCH_TABLE}. A transaction that writes nothing needs no log entry.
      *
      * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running body's writes are
      * discarded. A commit that was already submitted may still succeed.

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.ConsortException;
+import org.consort.NotExecutedException;
 import org.consort.Registration;
 import org.consort.RejectedException;
 
@@ -18,8 +19,10 @@ import org.consort.RejectedException;
  * Agreement<Double> load = equilibrium.agreement("load", new Average(0.01));
  * load.open().join();                                           // any member may open it
  * load.propose(0.7);                                            // outside the log, as often as you like
- * load.onSettled(0.01, status -> adapt(status.value()));        // called at the same log position at all members
- * double agreed = load.freeze().join();                         // final
+ * CompletableFuture<Double> settled = new CompletableFuture<>();
+ * load.onSettled(0.01, now -> settled.complete(now.value()));   // called at the same log position at all members
+ * settled.join();
+ * double agreed = load.freeze().join();                         // final; NOT_SETTLED if a new proposal came first
  * }</pre>
  *
  * <p>A value has three states. The <em>current</em> value is what this member knows now. A value is <em>settled</em> if all members of the
@@ -52,6 +55,7 @@ public interface Equilibrium {
      * @throws IllegalArgumentException if the value is not finite, or a name in it is empty or longer than 256 characters
      * @throws RejectedException if this member knows no such agreement, if it has another kind, if the value is too large, or if its move
      *     function is not registered
+     * @throws NotExecutedException if this node has not joined the group, or has left it
      */
     <T> void propose(String name, AgreementKind<T> kind, T value);
 

@@ -102,6 +102,6 @@ final class StableReader {
         return new RejectedException(
                 MemoryError.NO_SUCH_REGION,
                 "there is no region '" + region
-                        + "' on this member: create it with its size, which waits until the region exists here, even if another member creates it");
+                        + "' on this member: call create with its size and wait for the result, even if another member has created it");
     }
 }

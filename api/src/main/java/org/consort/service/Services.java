@@ -65,13 +65,14 @@ public interface Services {
     Registration install(ValueEncoding encoding);
 
     /**
-     * Completes when this node's replica first starts serving. Fails if the group refuses the replica, or if this node leaves the group.
+     * Completes when this node's replica first starts serving. Fails if the group refuses the replica, or if this node leaves the group or
+     * has left it.
      */
     CompletableFuture<ServiceInfo> ready(String name);
 
     /**
      * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes exceptionally with
-     * {@link NotExecutedException} if a member still has an object registered for it.
+     * {@link NotExecutedException} if there is no such service, or if a member still has an object registered for it.
      */
     CompletableFuture<Void> remove(String name);
 

@@ -84,6 +84,52 @@ class FailedRequestsTest {
     }
 
     @Test
+    void a_transaction_that_reads_a_mistyped_table_is_rejected_like_one_that_writes_it() throws Exception {
+        Database database = joined().get(Database.class);
+
+        RejectedException rejected =
+                failure(RejectedException.class, database.transact(reads -> reads.get("order", KEY)));
+
+        assertEquals(DatabaseError.NO_SUCH_TABLE, rejected.errorCode());
+    }
+
+    @Test
+    void removing_an_unknown_service_fails() throws Exception {
+        assertEquals(
+                Outcome.Reason.NO_SUCH_TARGET,
+                failure(NotExecutedException.class, joined().get(Services.class).remove("none"))
+                        .reason());
+    }
+
+    @Test
+    void a_proposal_fails_after_the_node_has_left() throws Exception {
+        Group group = joined();
+        Agreement<Double> load = group.get(Equilibrium.class).agreement("load", new Average(1));
+        result(load.open());
+
+        result(group.leave());
+
+        assertEquals(
+                Outcome.Reason.NOT_A_MEMBER,
+                assertThrows(NotExecutedException.class, () -> load.propose(1.0))
+                        .reason());
+    }
+
+    @Test
+    void a_service_is_not_ready_after_the_node_has_left() throws Exception {
+        Group group = joined();
+        Services services = group.get(Services.class);
+        services.replicate(Runnable.class, "s", () -> {}).stateless().active();
+        result(services.ready("s"));
+
+        result(group.leave());
+
+        assertEquals(
+                Outcome.Reason.NOT_A_MEMBER,
+                failure(NotExecutedException.class, services.ready("s")).reason());
+    }
+
+    @Test
     void the_cause_of_a_failed_transaction_is_what_its_body_threw() throws Exception {
         IOException thrown = new IOException("the price list is missing");
 

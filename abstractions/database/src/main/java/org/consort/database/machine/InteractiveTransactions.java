@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.RejectedException;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.LockHandle;
@@ -241,15 +242,21 @@ final class InteractiveTransactions {
                 result = of.body().run(recorder);
                 recorder.complete();
             } catch (Throwable e) {
-                of.end()
-                        .complete(new Outcome.Rejected<>(
-                                DatabaseError.BODY_FAILED, "the body of the transaction threw " + e, Optional.of(e)));
+                of.end().complete(failure(e));
                 return;
             }
             if (!of.endIfCancelled()) {
                 then.accept(result);
             }
         });
+    }
+
+    /** A read from a missing table throws in the body. It gets the same error code as a write, which fails at the commit. */
+    private static <T> Outcome<T> failure(Throwable thrown) {
+        return thrown instanceof RejectedException rejected && rejected.errorCode() == DatabaseError.NO_SUCH_TABLE
+                ? rejected.outcome()
+                : new Outcome.Rejected<>(
+                        DatabaseError.BODY_FAILED, "the body of the transaction threw " + thrown, Optional.of(thrown));
     }
 
     private void submit(int kind, Transaction.Builder commit, Consumer<Outcome<CommitResult>> then) {

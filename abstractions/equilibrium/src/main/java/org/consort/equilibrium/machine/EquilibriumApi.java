@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.RejectedException;
@@ -82,6 +83,9 @@ final class EquilibriumApi implements Equilibrium {
     @Override
     public <T> void propose(String name, AgreementKind<T> kind, T value) {
         AgreementState agreement = agreementState(name, kind);
+        if (group.state() == Group.State.LEFT) {
+            throw new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this node has left the group");
+        }
         Object checked = checked(name, kind, value);
         Consumer<Object> check = all -> agreement.exchange().check(all);
         if (orThrow(() -> registry.proposals().add(name, kind, checked, check))) {

@@ -62,6 +62,9 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     @Override
     public CompletableFuture<ServiceInfo> ready(String name) {
+        if (group.state() == Group.State.LEFT) {
+            return CompletableFuture.failedFuture(left());
+        }
         CompletableFuture<ServiceInfo> live = registry.live(name, group);
         if (!live.isDone()) {
             Registration listening = group.listen(new GroupListener() {
@@ -83,9 +86,12 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     private void failIfLeft(CompletableFuture<ServiceInfo> live) {
         if (group.state() == Group.State.LEFT) {
-            live.completeExceptionally(
-                    new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this node has left the group"));
+            live.completeExceptionally(left());
         }
+    }
+
+    private static NotExecutedException left() {
+        return new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, "this node has left the group");
     }
 
     @Override

@@ -160,21 +160,22 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     private ByteBuffer remove(String name) {
         ReplicatedService service = services.get(name);
-        if (service != null) {
-            List<MemberId> users = service.replicas().all().stream()
-                    .filter(replica -> !replica.is(Role.DORMANT))
-                    .map(Replica::member)
-                    .toList();
-            if (!users.isEmpty()) {
-                return Responses.notExecuted(
-                        Outcome.Reason.REFUSED,
-                        "service '" + name + "' has objects on " + users + ": close their registrations first");
-            }
-            service.state().drop();
-            services.remove(name);
-            registration(name).changed();
-            shown();
+        if (service == null) {
+            return Responses.notExecuted(Outcome.Reason.NO_SUCH_TARGET, "there is no service '" + name + "'");
         }
+        List<MemberId> users = service.replicas().all().stream()
+                .filter(replica -> !replica.is(Role.DORMANT))
+                .map(Replica::member)
+                .toList();
+        if (!users.isEmpty()) {
+            return Responses.notExecuted(
+                    Outcome.Reason.REFUSED,
+                    "service '" + name + "' has objects on " + users + ": close their registrations first");
+        }
+        service.state().drop();
+        services.remove(name);
+        registration(name).changed();
+        shown();
         return NOTHING;
     }
 
