@@ -14,12 +14,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Nodes of group {{ $labels.group }} are in different views: the network is partitioned, or a node hangs"
-      - alert: ConsortDeliveryStands
+      - alert: ConsortDeliveryStalled
         expr: consort_delivery_gap_seconds > 10
         labels: {severity: critical}
         annotations:
           summary: "A submission at {{ $labels.instance }} to group {{ $labels.group }} has waited for {{ $value }} s"
-      - alert: ConsortDiskFails
+      - alert: ConsortDiskFailing
         expr: consort_storage_failing == 1
         labels: {severity: critical}
         annotations:
@@ -34,12 +34,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Forged or altered frames were received by {{ $labels.instance }}"
-      - alert: ConsortGroupBlocks
+      - alert: ConsortGroupBlocked
         expr: increase(consort_group_blocked_seconds_total[15m]) > 30
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} was blocked for {{ $value }} s of the last 15 min at {{ $labels.instance }}"
-      - alert: ConsortNodeComesAndGoes
+      - alert: ConsortNodeFlapping
         expr: increase(consort_group_rejoins_total[15m]) > 3
         labels: {severity: warning}
         annotations:
@@ -66,18 +66,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The p99 fsync latency of {{ $labels.instance }} is {{ $value }} s"
-      - alert: ConsortRefusesSubmissions
+      - alert: ConsortNodeOverloaded
         expr: rate(consort_inbox_refusals_total[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} rejects submissions to group {{ $labels.group }} with BUSY"
-      - alert: ConsortCallbacksLag
+      - alert: ConsortSlowCallbacks
         expr: increase(consort_callbacks_lags_total[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} is waiting for application callbacks at {{ $labels.instance }}"
-      - alert: ConsortStrangers
+      - alert: ConsortAuthenticationFailures
         expr: increase(consort_transport_denied_handshakes_total[15m]) > 10
         labels: {severity: warning}
         annotations:

@@ -97,10 +97,9 @@ public final class GroupCommands {
                             acknowledged.receipt().epoch(),
                             acknowledged.receipt().index())
                     .print(session.getConsole(), arguments.has("--json"));
-        } else if (outcome instanceof Outcome.NotExecuted<?> rejected) {
-            throw new CommandFailure(
-                    "rejected, not ordered: " + rejected.reason() + ". " + rejected.detail() + ". The group is "
-                            + group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
+        } else if (outcome instanceof Outcome.NotExecuted<?> no) {
+            throw new CommandFailure("not executed: " + no.reason() + ". " + no.detail() + ". The group is "
+                    + group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail()));
         } else if (outcome instanceof Outcome.Unknown<?> unknown) {
             throw new CommandFailure(
                     "outcome unknown, the message may or may not have been ordered: " + unknown.detail());

@@ -30,9 +30,9 @@ final class Outcomes {
         if (reply instanceof Outcome.Done<T> done) {
             return done;
         } else if (reply instanceof Outcome.Rejected<T> no) {
-            throw new CommandFailure("refused, nothing was changed: " + no.errorCode() + ". " + no.detail());
+            throw new CommandFailure("rejected, nothing was changed: " + no.errorCode() + ". " + no.detail());
         } else if (reply instanceof Outcome.NotExecuted<T> no) {
-            throw new CommandFailure("rejected, not executed: " + no.reason() + ". " + no.detail());
+            throw new CommandFailure("not executed: " + no.reason() + ". " + no.detail());
         }
         throw new CommandFailure("outcome unknown, the request may or may not have been executed: " + reply);
     }

@@ -77,11 +77,8 @@ final class StackCommand {
                     : new TextTable("group", "stack", "epoch", "after")
                             .row(group.name(), stack, changed.epoch(), changed.lastIndex());
         }
-        if (outcome instanceof Outcome.NotExecuted<?> refused) {
-            throw new CommandFailure("refused, nothing was changed: " + refused.detail());
-        }
-        if (outcome instanceof Outcome.NotExecuted<?> refused) {
-            throw new CommandFailure("refused, nothing was changed: " + refused.detail());
+        if (outcome instanceof Outcome.NotExecuted<?> no) {
+            throw new CommandFailure("not executed, nothing was changed: " + no.detail());
         }
         throw new CommandFailure(
                 "outcome unknown, the stack may or may not change: " + ((Outcome.Unknown<?>) outcome).detail());

@@ -53,9 +53,9 @@ class EquilibriumRequestTest {
     @Test
     void anything_but_an_answer_is_told() {
         says("the model is being updated", () -> asked("propose", "load", "1").propose());
-        says("rejected, not executed: BUSY", () -> asked("list").answer(EQUILIBRIUM.drop("load")));
+        says("not executed: BUSY", () -> asked("list").answer(EQUILIBRIUM.drop("load")));
         says(
-                "nothing was changed: NOT_SETTLED",
+                "rejected, nothing was changed: NOT_SETTLED",
                 () -> asked("list")
                         .answer(CompletableFuture.failedFuture(
                                 new RejectedException(AgreementError.NOT_SETTLED, "still moving"))));

@@ -38,9 +38,9 @@ class MemoryRequestTest {
 
     @Test
     void anything_but_an_answer_is_told() {
-        says("rejected, not executed: BUSY", () -> asked("list").answer(MEMORY.create("r", 1)));
+        says("not executed: BUSY", () -> asked("list").answer(MEMORY.create("r", 1)));
         says(
-                "nothing was changed: QUOTA",
+                "rejected, nothing was changed: QUOTA",
                 () -> asked("list")
                         .answer(CompletableFuture.failedFuture(new RejectedException(MemoryError.QUOTA, "full"))));
         says("timed out", () -> asked("list", "--wait", "0").answer(new CompletableFuture<>()));
