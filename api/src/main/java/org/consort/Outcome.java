@@ -129,7 +129,7 @@ public sealed interface Outcome<T> {
         }
     }
 
-    /** A future that has its outcome available, including the receipt. Only implementers of models need this. */
+    /** <b>For implementers of models only.</b> A future that has its outcome available, including the receipt. */
     interface Source<T> {
 
         /** The future of the outcome. Users call {@link Outcome#of}. */
@@ -190,7 +190,7 @@ public sealed interface Outcome<T> {
     }
 
     /**
-     * The same failure with another result type, for a request that depended on this one.
+     * <b>For implementers of models only.</b> The same failure with another result type, for a request that depended on this one.
      *
      * @throws IllegalStateException if this request was executed
      */

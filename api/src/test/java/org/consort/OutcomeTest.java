@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -15,8 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.consort.Outcome.Reason;
 import org.consort.database.DatabaseError;
+import org.consort.spi.CallbackFuture;
 import org.consort.spi.ValueFuture;
 import org.junit.jupiter.api.Test;
 
@@ -124,6 +127,49 @@ class OutcomeTest {
 
         assertTrue(hasResult.join());
         assertEquals("a lock", view.join());
+    }
+
+    @Test
+    void a_stage_of_the_outcome_finds_the_request_done() {
+        List<Predicate<CompletableFuture<String>>> checks = List.of(
+                CompletableFuture::isDone,
+                request -> "value".equals(request.getNow("absent")),
+                request -> "value".equals(request.join()));
+        for (Predicate<CompletableFuture<String>> check : checks) {
+            CompletableFuture<Outcome<String>> behind = new CallbackFuture<>(() -> fail("it would wait"));
+            CompletableFuture<String> request = ValueFuture.of(behind);
+            CompletableFuture<Boolean> checked = Outcome.of(request).thenApply(outcome -> check.test(request));
+
+            behind.complete(new Outcome.Done<>(RECEIPT, "value"));
+
+            assertTrue(checked.join());
+        }
+    }
+
+    @Test
+    void a_stage_of_the_outcome_finds_the_request_failed() {
+        CompletableFuture<Boolean> failed = Outcome.of(view).thenApply(outcome -> view.isCompletedExceptionally());
+
+        source.complete(FAILURES.get(0));
+
+        assertTrue(failed.join());
+    }
+
+    @Test
+    void a_user_cannot_complete_a_request_without_the_model_knowing() {
+        assertThrows(UnsupportedOperationException.class, () -> view.obtrudeValue("mine"));
+        assertThrows(UnsupportedOperationException.class, () -> view.obtrudeException(CAUSE));
+
+        assertEquals("mine", view.completeAsync(() -> "mine").join());
+
+        assertFalse(source.complete(new Outcome.Done<>(RECEIPT, "a lock")));
+    }
+
+    @Test
+    void completing_the_outcome_with_null_cancels_the_request() {
+        Outcome.of(view).complete(null);
+
+        assertTrue(view.isCancelled());
     }
 
     @Test

@@ -61,7 +61,7 @@ public final class Key implements Comparable<Key> {
         return bytes.length;
     }
 
-    /** Writes the bytes at the buffer's position. */
+    /** <b>For implementers of models only.</b> Writes the bytes at the buffer's position, without the copy that {@link #bytes} makes. */
     public void putInto(ByteBuffer buffer) {
         buffer.put(bytes);
     }

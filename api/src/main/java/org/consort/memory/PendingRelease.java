@@ -2,9 +2,12 @@ package org.consort.memory;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.ReleasedWrites;
 import org.consort.spi.memory.WrittenRange;
+import org.jspecify.annotations.Nullable;
 
 /** A write set that a session has published, with its outcome as far as this member knows it. */
 final class PendingRelease implements ReleasedWrites {
@@ -12,6 +15,7 @@ final class PendingRelease implements ReleasedWrites {
     private final WriteSet writes;
     private final Optional<AtomicOperation> atomic;
     private volatile Fate fate = Fate.OPEN;
+    private @Nullable CompletableFuture<Outcome<Long>> reply;
 
     PendingRelease(WriteSet writes, Optional<AtomicOperation> atomic) {
         this.writes = writes;
@@ -31,6 +35,15 @@ final class PendingRelease implements ReleasedWrites {
     @Override
     public void settle(Fate outcome) {
         fate = outcome;
+    }
+
+    /** The future of its outcome; empty until it is submitted. Only for the session's thread. */
+    Optional<CompletableFuture<Outcome<Long>>> reply() {
+        return Optional.ofNullable(reply);
+    }
+
+    void reply(CompletableFuture<Outcome<Long>> outcome) {
+        reply = outcome;
     }
 
     Fate fate() {

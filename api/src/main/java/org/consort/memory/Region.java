@@ -8,6 +8,7 @@ import org.consort.ConsortException;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.RejectedException;
+import org.consort.spi.CallbackFuture;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.RegionView;
@@ -275,7 +276,7 @@ public final class Region {
         try {
             return request.get();
         } catch (ConsortException e) {
-            return CompletableFuture.failedFuture(e);
+            return CallbackFuture.failed(e);
         }
     }
 

@@ -85,13 +85,29 @@ public final class Session {
         return new Region(this, name);
     }
 
-    /** Publishes the write set as one entry, and returns its index. If there is nothing to publish, no entry is needed. */
+    /**
+     * Publishes the write set as one entry, and returns its index. If there is nothing to publish, no entry is needed: the call waits for
+     * the pending releases of this session, and fails with the first of their failures.
+     */
     public CompletableFuture<Long> release() {
         absorb();
-        return ValueFuture.of(
-                own.waiting().isEmpty()
-                        ? Outcome.of(acquire()).thenApply(Session::index)
-                        : Outcome.of(publish(Optional.empty(), nothing -> 0L)).thenApply(Session::index));
+        return ValueFuture.of(own.waiting().isEmpty() ? releaseAll() : publishWrites());
+    }
+
+    /** Succeeds only if both the write set and the writes of all pending releases are published. */
+    private CompletableFuture<Outcome<Long>> releaseAll() {
+        absorb();
+        List<CompletableFuture<Outcome<Long>>> pending = own.pendingReplies();
+        CompletableFuture<Outcome<Long>> all =
+                own.waiting().isEmpty() ? Outcome.of(acquire()).thenApply(Session::index) : publishWrites();
+        for (CompletableFuture<Outcome<Long>> reply : pending) {
+            all = all.thenCombine(reply, (later, earlier) -> earlier.isDone() ? later : earlier);
+        }
+        return all;
+    }
+
+    private CompletableFuture<Outcome<Long>> publishWrites() {
+        return Outcome.of(publish(Optional.empty(), nothing -> 0L)).thenApply(Session::index);
     }
 
     /** Completes when all earlier requests of this session have completed. Later reads are not older than that. */
@@ -120,11 +136,11 @@ public final class Session {
     /** Like {@link #sync}, but completes immediately if this member's replica already meets the bound. */
     public CompletableFuture<Receipt> syncIfStale(StalenessBound bound) {
         Receipt position = memory.position();
-        return isMet(bound, position) ? ValueFuture.of(CompletableFuture.completedFuture(here(position))) : sync();
+        return isMet(bound, position) ? ValueFuture.of(completed(here(position))) : sync();
     }
 
     /**
-     * Releases, and if that succeeds, waits at a barrier; see {@link Memory#awaitBarrier}. A party that passes sees everything
+     * Releases, and if that and all pending releases of this session succeed, waits at a barrier; see {@link Memory#awaitBarrier}. A party that passes sees everything
      * that the other parties released before they arrived.
      *
      * @throws IllegalArgumentException if the name or the number of parties is invalid; then nothing is released
@@ -140,7 +156,7 @@ public final class Session {
                 arrival.cancel(false);
             }
         });
-        CompletableFuture<Outcome<Long>> release = Outcome.of(release());
+        CompletableFuture<Outcome<Long>> release = releaseAll();
         if (release.isDone() && release.join().isDone()) {
             return memory.awaitBarrier(name, parties);
         }
@@ -232,8 +248,10 @@ public final class Session {
             reply = Outcome.of(backend.publish(pending));
         } catch (RuntimeException e) {
             pending.settle(ReleasedWrites.Fate.RETURNED);
+            pending.reply(CompletableFuture.failedFuture(e));
             throw e;
         }
+        pending.reply(reply);
         replies.removeIf(CompletableFuture::isDone);
         if (!reply.isDone()) {
             replies.add(reply);
@@ -249,9 +267,17 @@ public final class Session {
         replies.removeIf(CompletableFuture::isDone);
         // Only futures that are derived from the memory's own throw if a callback waits for them.
         return replies.isEmpty()
-                ? CompletableFuture.completedFuture(true)
+                ? completed(true)
                 : replies.get(0)
                         .runAfterBoth(CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0])), () -> {});
+    }
+
+    /** A completed future of this group. Its callbacks can't wait for the futures that depend on it. */
+    private <T> CompletableFuture<T> completed(T value) {
+        // The backend's own future has failed if the model's bundle is being updated.
+        CompletableFuture<T> future = backend.future().newIncompleteFuture();
+        future.complete(value);
+        return future;
     }
 
     private boolean isMet(StalenessBound bound, Receipt position) {

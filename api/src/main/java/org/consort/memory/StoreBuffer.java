@@ -1,10 +1,14 @@
 package org.consort.memory;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.ReleasedWrites;
 
@@ -55,6 +59,17 @@ final class StoreBuffer {
         waiting = new WriteSet();
         underWay.addLast(pending);
         return pending;
+    }
+
+    /** The outcomes of the pending publications that have writes, newest first. */
+    List<CompletableFuture<Outcome<Long>>> pendingReplies() {
+        List<CompletableFuture<Outcome<Long>>> replies = new ArrayList<>();
+        underWay.descendingIterator().forEachRemaining(pending -> {
+            if (!pending.writes().isEmpty()) {
+                pending.reply().ifPresent(replies::add);
+            }
+        });
+        return replies;
     }
 
     /** Processes publications that are settled. Writes that were returned wait again, except for bytes that were overwritten since. */

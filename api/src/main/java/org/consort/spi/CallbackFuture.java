@@ -1,13 +1,15 @@
 package org.consort.spi;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
  * A future that completes on a group's callback thread. A callback that waited for it would wait forever, and block all other callbacks of the group.
- * So {@link #join} and {@link #get} throw on that thread, as do those of the futures that depend on this one.
+ * So {@link #join} and {@link #get} throw on that thread, as do those of the futures that depend on this one. They also throw on every
+ * {@linkplain ThreadRole#EVENT_LOOP event loop}, because groups share these threads.
  */
 public class CallbackFuture<T> extends CompletableFuture<T> {
 
@@ -22,9 +24,27 @@ public class CallbackFuture<T> extends CompletableFuture<T> {
         this.beforeWaiting = beforeWaiting;
     }
 
+    /** Creates an incomplete future whose group is not known. No callback of any group may wait for it. */
+    public CallbackFuture() {
+        this(CallbackFuture::refuseCallbacks);
+    }
+
     /** Creates an incomplete future for which the same threads may wait as for the other. */
     CallbackFuture(CompletableFuture<?> other) {
-        this(other instanceof CallbackFuture<?> guarded ? guarded.beforeWaiting : () -> {});
+        this(other instanceof CallbackFuture<?> guarded ? guarded.beforeWaiting : CallbackFuture::refuseCallbacks);
+    }
+
+    /** Like {@link #failedFuture}, but no callback may wait for a future that depends on the result, such as that of a retry. */
+    public static <T> CompletableFuture<T> failed(Throwable failure) {
+        CompletableFuture<T> failed = new CallbackFuture<>();
+        failed.completeExceptionally(failure);
+        return failed;
+    }
+
+    /** Returns a {@linkplain #copy copy}, because the JDK's minimal stage converts to a future that lets every thread wait. */
+    @Override
+    public CompletionStage<T> minimalCompletionStage() {
+        return copy();
     }
 
     @Override
@@ -51,8 +71,22 @@ public class CallbackFuture<T> extends CompletableFuture<T> {
     }
 
     private void check() {
-        if (!isDone()) {
-            beforeWaiting.run();
+        if (isDone()) {
+            return;
+        }
+        if (ThreadRole.EVENT_LOOP.isCurrent()) {
+            throw new IllegalStateException(
+                    "code on a group's thread, such as an InlineHandler, tried to wait for a request."
+                            + " That would stop every group on this thread: use thenAccept or thenCompose, or wait on another thread");
+        }
+        beforeWaiting.run();
+    }
+
+    private static void refuseCallbacks() {
+        if (ThreadRole.CALLBACK.isCurrent()) {
+            throw new IllegalStateException(
+                    "a callback called join() or get() on a future that may complete on the same thread,"
+                            + " so it could wait forever: use thenAccept or thenCompose, or wait on another thread");
         }
     }
 }

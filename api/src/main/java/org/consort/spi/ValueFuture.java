@@ -1,7 +1,11 @@
 package org.consort.spi;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.consort.ConsortException;
 import org.consort.Outcome;
 import org.consort.Receipt;
@@ -12,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * exceptionally with a {@link ConsortException}.
  *
  * <p>A user who cancels or completes the view completes the future behind it. That future alone decides any race, so a model always knows
- * whether the user has received a result, such as a lock.
+ * whether the user has received a result, such as a lock. {@link #obtrudeValue} and {@link #obtrudeException} could discard that result, so
+ * they throw {@link UnsupportedOperationException}.
  */
 public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.Source<T> {
 
@@ -32,7 +37,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
 
     /** Returns a future that has failed already. */
     public static <T> CompletableFuture<T> failed(Outcome.Failure<?> failure) {
-        return CompletableFuture.failedFuture(failure.exception());
+        return failed(failure.exception());
     }
 
     @Override
@@ -55,15 +60,57 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
         return completeExceptionally(new CancellationException()) || isCancelled();
     }
 
-    /** Another thread may have been first and not have updated this view yet, but the caller expects it to be done. */
-    private boolean shown(boolean wasFirst) {
-        var unused = outcome.handle(this::show);
-        return wasFirst;
+    @Override
+    public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor executor) {
+        requireNonNull(supplier, "supplier");
+        var unused = outcome.completeAsync(() -> new Outcome.Done<>(Receipt.NONE, supplier.get()), executor);
+        return this;
     }
 
-    private boolean show(Outcome<T> result, @Nullable Throwable thrown) {
-        if (thrown != null) {
-            return super.completeExceptionally(thrown);
+    @Override
+    public void obtrudeValue(T value) {
+        throw new UnsupportedOperationException("the result of a request can't be overwritten: use complete");
+    }
+
+    @Override
+    public void obtrudeException(Throwable failure) {
+        throw new UnsupportedOperationException(
+                "the result of a request can't be overwritten: use completeExceptionally");
+    }
+
+    /** The stages of the outcome may run before the one that updates this view, so this catches up. {@link #join} and {@link #get} call it too. */
+    @Override
+    public boolean isDone() {
+        if (!super.isDone() && outcome.isDone()) {
+            var unused = outcome.handle(this::show);
+        }
+        return super.isDone();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return isDone() && super.isCancelled();
+    }
+
+    @Override
+    public boolean isCompletedExceptionally() {
+        return isDone() && super.isCompletedExceptionally();
+    }
+
+    @Override
+    public T getNow(T valueIfAbsent) {
+        return isDone() ? join() : valueIfAbsent;
+    }
+
+    /** Another thread may have been first and not have updated this view yet, but the caller expects it to be done. */
+    private boolean shown(boolean wasFirst) {
+        return isDone() && wasFirst;
+    }
+
+    private boolean show(@Nullable Outcome<T> result, @Nullable Throwable thrown) {
+        if (result == null) {
+            // Without an exception, the user has given up by completing the outcome with null.
+            return super.completeExceptionally(thrown != null ? thrown : new CancellationException());
         }
         return result instanceof Outcome.Failure<T> failure
                 ? super.completeExceptionally(failure.exception())

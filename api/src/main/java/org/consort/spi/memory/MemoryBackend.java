@@ -22,4 +22,7 @@ public interface MemoryBackend {
      * @return the bits of the number before the atomic operation, or 0 if there is no such operation
      */
     CompletableFuture<Long> publish(ReleasedWrites writes);
+
+    /** Creates a future of this group; see {@link org.consort.spi.model.StateMachineContext#future}. */
+    CompletableFuture<?> future();
 }

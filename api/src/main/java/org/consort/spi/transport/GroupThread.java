@@ -1,6 +1,9 @@
 package org.consort.spi.transport;
 
-/** The only thread of a group, with its clock and its timer. */
+/**
+ * The only thread of a group, with its clock and its timer. A transport runs it as {@link org.consort.spi.ThreadRole#EVENT_LOOP}, so that user code
+ * can't block it by waiting for a request.
+ */
 public interface GroupThread {
 
     /**

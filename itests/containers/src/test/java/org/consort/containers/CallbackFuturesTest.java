@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
@@ -16,7 +20,11 @@ import org.consort.Message;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.control.Change;
 import org.consort.control.Control;
+import org.consort.control.Handler;
+import org.consort.control.InlineHandler;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
@@ -26,9 +34,11 @@ import org.consort.memory.NumberType;
 import org.consort.memory.Session;
 import org.consort.service.Replicated;
 import org.consort.service.Services;
+import org.consort.spi.ValueFuture;
+import org.consort.spi.model.Model;
 import org.junit.jupiter.api.Test;
 
-/** Futures that complete on the callback thread throw if a callback waits for them. */
+/** Futures that complete on the callback thread throw if a callback or the group's thread waits for them. */
 class CallbackFuturesTest {
 
     @Test
@@ -52,12 +62,77 @@ class CallbackFuturesTest {
         }
     }
 
+    @Test
+    void an_inline_handler_cannot_wait() throws Exception {
+        try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "0"))) {
+            Group group = node.join(GroupSettings.named("inline"));
+            group.joined().get(60, TimeUnit.SECONDS);
+            Services services = group.get(Services.class);
+            CompletableFuture<Group> called = new CompletableFuture<>();
+            CompletableFuture<Void> checked = called.thenRun(() -> {
+                assertRefusesToWait(group.submit(ByteBuffer.allocate(1)), "submit");
+                assertThrows(
+                        IllegalStateException.class, services.proxy(Runnable.class, "s", Duration.ofSeconds(1))::run);
+            });
+            group.get(Control.class).register("waits", (InlineHandler) change -> {
+                called.complete(group);
+                return Handler.EMPTY;
+            });
+
+            group.get(Control.class).submit(Change.of("waits", "")).get(60, TimeUnit.SECONDS);
+
+            checked.get(60, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void a_callback_can_wait_for_another_group() throws Exception {
+        try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "0"))) {
+            Group group = node.join(GroupSettings.named("waits"));
+            Group other = node.join(GroupSettings.named("other"));
+            CompletableFuture.allOf(group.joined(), other.joined()).get(60, TimeUnit.SECONDS);
+            CompletableFuture<Group> called = new CompletableFuture<>();
+            CompletableFuture<?> waited = called.thenApply(in -> Session.on(other.get(Memory.class))
+                    .acquire()
+                    .thenCompose(position -> other.submit(ByteBuffer.allocate(1)))
+                    .join());
+            group.listen(new GroupListener() {
+                @Override
+                public void onMessage(Message message) {
+                    called.complete(group);
+                }
+            });
+
+            group.submit(ByteBuffer.allocate(1));
+
+            waited.get(60, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Returns futures that depend on one that was complete from the start. */
+    private static List<CompletableFuture<?>> afterCompleted(Group group) {
+        Session session = Session.on(group.get(Memory.class));
+        return Stream.<CompletableFuture<?>>of(
+                        session.acquire(),
+                        session.release(),
+                        session.region("none").getAndAdd(NumberType.LONG, 0, 1L),
+                        group.get(Services.class).ready("none"),
+                        group.changeStack(ProtocolStack.of("x".repeat(1 << 16))),
+                        ValueFuture.failed(Model.notJoined(group)))
+                .<CompletableFuture<?>>map(
+                        done -> done.handle((value, failure) -> group).thenCompose(Group::readPoint))
+                .toList();
+    }
+
     private static void waitForAll(Group group) {
         Session session = Session.on(group.get(Memory.class));
         Services services = group.get(Services.class);
         CompletableFuture<Boolean> saved = new CompletableFuture<>();
         services.replicate(Runnable.class, "s", new SlowToSave(saved)).active();
-        List<CompletableFuture<?>> futures = List.of(
+        List<CompletableFuture<?>> futures = new ArrayList<>(afterCompleted(group));
+        Collections.addAll(
+                futures,
+                group.readPoint().minimalCompletionStage().toCompletableFuture(),
                 group.readPoint(),
                 group.submit(ByteBuffer.allocate(1)),
                 group.submit(ByteBuffer.allocate(1 << 20)),
@@ -78,16 +153,17 @@ class CallbackFuturesTest {
                 group.changeStack(group.stack()));
         saved.complete(true);
         for (CompletableFuture<?> future : futures) {
-            for (CompletableFuture<?> each : List.of(future, future.thenApply(value -> value), Outcome.of(future))) {
-                String message = assertThrows(
-                                IllegalStateException.class,
-                                () -> each.get(0, TimeUnit.SECONDS),
-                                "future " + futures.indexOf(future))
-                        .getMessage();
-                assertTrue(message.contains("use thenAccept or thenCompose"), message);
-                assertThrows(IllegalStateException.class, each::join);
-                assertThrows(IllegalStateException.class, each::get);
-            }
+            assertRefusesToWait(future, "future " + futures.indexOf(future));
+        }
+    }
+
+    private static void assertRefusesToWait(CompletableFuture<?> future, String name) {
+        for (CompletableFuture<?> each : List.of(future, future.thenApply(value -> value), Outcome.of(future))) {
+            String message = assertThrows(IllegalStateException.class, () -> each.get(0, TimeUnit.SECONDS), name)
+                    .getMessage();
+            assertTrue(message.contains("use thenAccept or thenCompose"), message);
+            assertThrows(IllegalStateException.class, each::join);
+            assertThrows(IllegalStateException.class, each::get);
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.consort.spi.ThreadRole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +49,7 @@ final class EventLoops {
 
     private AeronLinkEventLoop start() {
         AeronLinkEventLoop made = new AeronLinkEventLoop(context, endpoint);
-        Thread thread = new Thread(made, name + "-loop-" + loops.size());
+        Thread thread = new Thread(() -> ThreadRole.EVENT_LOOP.run(made), name + "-loop-" + loops.size());
         thread.setDaemon(true);
         loops.add(made);
         threads.add(thread);

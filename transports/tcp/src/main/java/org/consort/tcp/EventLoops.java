@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.consort.spi.ThreadRole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,7 @@ final class EventLoops {
     }
 
     private synchronized Thread thread(Runnable task, String name) {
-        Thread made = new FastThreadLocalThread(task, name);
+        Thread made = new FastThreadLocalThread(() -> ThreadRole.EVENT_LOOP.run(task), name);
         made.setDaemon(true);
         threads.add(made);
         return made;

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +30,8 @@ final class OrphanedLocks {
 
     private final LocalRegistry registry;
     private final Queue<ByteBuffer> rejected = new ConcurrentLinkedQueue<>();
+    /** The futures of waiting requests. If one completes while it is here, its caller has given up, even if it has a value. */
+    private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
     /** One timer serves all entries: when it fires, it submits all of them. */
     private final AtomicBoolean armed = new AtomicBoolean();
 
@@ -44,8 +48,9 @@ final class OrphanedLocks {
 
     /** Withdraws a request as soon as its caller cancels the future, or no longer waits for another reason. */
     void releaseIfGivenUp(long lock, CompletableFuture<Outcome<LockHandle>> caller) {
-        var unused = caller.whenComplete((reply, gaveUp) -> {
-            if (gaveUp != null) {
+        unanswered.add(caller);
+        var unused = caller.whenComplete((reply, failure) -> {
+            if (unanswered.remove(caller)) {
                 release(RequestCodec.abandon(lock));
             }
         });
@@ -53,6 +58,7 @@ final class OrphanedLocks {
 
     /** Completes a caller's future. If that no longer waits, nobody would release the lock, so this does. */
     void answer(CompletableFuture<Outcome<LockHandle>> caller, Outcome<LockHandle> reply) {
+        unanswered.remove(caller);
         if (!caller.complete(reply) && reply instanceof Outcome.Done<LockHandle> granted) {
             release(RequestCodec.abandon(granted.value().lock()));
         }

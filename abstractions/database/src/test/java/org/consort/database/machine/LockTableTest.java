@@ -166,6 +166,21 @@ class LockTableTest {
     }
 
     @Test
+    void a_caller_that_completes_the_future_with_a_value_leaves_the_queue() {
+        lock(a, LockRequest.exclusive("t", X));
+        CompletableFuture<LockHandle> timedOut = b.lock(LockRequest.exclusive("t", X));
+        CompletableFuture<LockHandle> supplied = b.lock(LockRequest.exclusive("t", X));
+        cluster.settle();
+
+        // As completeOnTimeout does.
+        timedOut.complete(null);
+        var unused = supplied.completeAsync(() -> null, Runnable::run);
+        cluster.settle();
+
+        assertEquals(1, cluster.settled(c.locks()).size(), "nobody waits");
+    }
+
+    @Test
     void locks_of_a_member_that_leaves_pass_on() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
         CompletableFuture<Outcome<LockHandle>> next = Outcome.of(b.lock(LockRequest.exclusive("t", X)));

@@ -21,6 +21,7 @@ import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
 import org.consort.models.Names;
 import org.consort.models.Responses;
+import org.consort.spi.CallbackFuture;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.memory.MemoryBackend;
 import org.consort.spi.memory.RegionView;
@@ -169,6 +170,12 @@ final class MemoryApi implements Memory, MemoryBackend {
                             + group.stateDetail());
         }
         return gone ? regionView(region) : Optional.ofNullable(found);
+    }
+
+    @Override
+    public CompletableFuture<?> future() {
+        Optional<MemoryStateMachine> at = registry.serving();
+        return at.isEmpty() ? new CallbackFuture<>() : at.get().context().future();
     }
 
     @Override

@@ -148,6 +148,22 @@ class BarriersTest {
     }
 
     @Test
+    void a_party_that_completes_the_future_asynchronously_does_not_count() {
+        var direct = cluster.at(0).awaitBarrier("b", 3);
+        var ofSession = Session.on(cluster.at(0)).awaitBarrier("b", 3);
+        cluster.settle();
+        var unused = direct.completeAsync(() -> null, Runnable::run);
+        ofSession.complete(null);
+        cluster.settle();
+
+        var one = cluster.at(1).awaitBarrier("b", 3);
+        var two = cluster.at(2).awaitBarrier("b", 3);
+        cluster.settle();
+
+        assertFalse(one.isDone() || two.isDone(), "they passed with somebody who does not wait any more");
+    }
+
+    @Test
     void who_leaves_the_view_does_not_count() {
         CompletableFuture<Outcome<BarrierResult>> gone =
                 Outcome.of(cluster.at(2).awaitBarrier("b", 2));

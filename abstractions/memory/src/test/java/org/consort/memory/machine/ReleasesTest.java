@@ -124,6 +124,32 @@ class ReleasesTest {
     }
 
     @Test
+    void a_release_of_nothing_and_a_barrier_fail_with_the_pending_release() {
+        cluster.settled(cluster.at(0).create("s", 8));
+        session.region("s").setLong(0, 1);
+        var unused = cluster.at(0).drop("s");
+        var first = Outcome.of(session.release());
+        var second = Outcome.of(session.release());
+        var barrier = Outcome.of(session.awaitBarrier("b", 1));
+        here.setLong(0, 1);
+        var barrierAfterWrite = Outcome.of(session.awaitBarrier("c", 1));
+
+        assertTrue(cluster.settled(first).isRejected(MemoryError.NO_SUCH_REGION));
+        assertEquals(first.join(), cluster.settled(second));
+        assertEquals(first.join(), cluster.settled(barrier));
+        assertEquals(first.join(), cluster.settled(barrierAfterWrite));
+    }
+
+    @Test
+    void a_release_does_not_fail_with_an_atomic_operation_that_had_no_writes() {
+        var unused = cluster.at(0).drop("r");
+        var added = Outcome.of(here.getAndAdd(NumberType.LONG, 0, 1L));
+
+        assertTrue(cluster.settled(Outcome.of(session.release())).isDone());
+        assertFalse(added.join().isDone());
+    }
+
+    @Test
     void what_was_refused_stays_until_it_is_discarded() {
         cluster.settled(cluster.at(0).create("s", 8));
         session.region("s").setLong(0, 1);

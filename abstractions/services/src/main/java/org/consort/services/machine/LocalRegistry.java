@@ -17,6 +17,7 @@ import org.consort.models.PendingCallers;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.services.encoding.PlainEncoding;
+import org.consort.spi.CallbackFuture;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceInterface;
@@ -118,9 +119,6 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     }
 
     private CompletableFuture<ServiceInfo> toldOf(CompletableFuture<ServiceInfo> live, Group group) {
-        if (live.isDone()) {
-            return live.copy();
-        }
         // The group's futures throw if a callback waits for them. There may be no context yet to create one.
         CompletableFuture<ServiceInfo> told = group.joined().newIncompleteFuture();
         var unused = live.whenCompleteAsync(
@@ -131,7 +129,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
                         told.completeExceptionally(failure);
                     }
                 },
-                this::complete);
+                live.isDone() ? Runnable::run : this::complete);
         return told;
     }
 
@@ -165,7 +163,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     CompletableFuture<ServiceInfo> live(String name, Group group) {
         return registered(name)
                 .map(object -> toldOf(object.live(), group))
-                .orElseGet(() -> CompletableFuture.failedFuture(new IllegalArgumentException(
+                .orElseGet(() -> CallbackFuture.failed(new IllegalArgumentException(
                         "no object of service '" + name + "' is registered on this node")));
     }
 }

@@ -23,6 +23,7 @@ import org.consort.models.Names;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
+import org.consort.spi.CallbackFuture;
 import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ValueEncoding;
@@ -98,7 +99,7 @@ final class ServicesApi implements Services, ServiceInvoker {
     public CompletableFuture<Void> remove(String name) {
         Optional<ServicesStateMachine> at = registry.serving();
         if (at.isEmpty()) {
-            return CompletableFuture.failedFuture(notYet());
+            return CallbackFuture.failed(notYet());
         }
         CompletableFuture<Void> removed = at.get().context().future();
         var unused = at.get()
@@ -187,7 +188,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         Optional<ServicesStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             registry.counters().refused.increment();
-            return CompletableFuture.failedFuture(notYet());
+            return CallbackFuture.failed(notYet());
         } else if (encoding.isEmpty()) {
             return failed(
                     Outcome.Reason.REFUSED,
@@ -198,14 +199,15 @@ final class ServicesApi implements Services, ServiceInvoker {
             request = Invoker.request(invocation, encoding.get(), waits ? chain : List.of());
         } catch (IOException e) {
             registry.counters().refused.increment();
-            return CompletableFuture.failedFuture(new NotExecutedException(
+            return CallbackFuture.failed(new NotExecutedException(
                     Outcome.Reason.TOO_LARGE, invocation + ": its arguments have " + e.getMessage(), e));
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(e);
+            return CallbackFuture.failed(e);
         }
         registry.counters().calls.increment();
+        // A blocking call does not complete on the callback thread, so a callback may wait for it.
         CompletableFuture<ByteBuffer> answer =
-                blocks ? new CompletableFuture<>() : at.get().context().future();
+                blocks ? new CallbackFuture<>(() -> {}) : at.get().context().future();
         PendingCall caller = new PendingCall(invocation.service(), answer, blocks);
         if (!blocks) {
             outer.or(() -> suspectedCaller(invocation.service())).ifPresent(call -> call.mayWaitFor(caller));
@@ -232,7 +234,7 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     private CompletableFuture<ByteBuffer> failed(Outcome.Reason reason, String detail) {
         registry.counters().refused.increment();
-        return CompletableFuture.failedFuture(new NotExecutedException(reason, detail));
+        return CallbackFuture.failed(new NotExecutedException(reason, detail));
     }
 
     @Override

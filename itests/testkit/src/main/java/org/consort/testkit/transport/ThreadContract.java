@@ -2,13 +2,17 @@ package org.consort.testkit.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.spi.CallbackFuture;
 import org.consort.spi.transport.GroupThread;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +71,14 @@ public interface ThreadContract extends UsesTestBed {
             throw new IllegalStateException("thrown by a test, on purpose");
         });
         assertEquals(1, a.call(() -> 1));
+    }
+
+    @Test
+    default void a_task_cannot_wait_for_a_request() {
+        CallbackFuture<Boolean> request = new CallbackFuture<>(() -> {});
+        Exception thrown =
+                bed().member("a").call(() -> assertThrows(Exception.class, () -> request.get(0, TimeUnit.SECONDS)));
+        assertInstanceOf(IllegalStateException.class, thrown, "run the thread as ThreadRole.EVENT_LOOP");
     }
 
     @Test

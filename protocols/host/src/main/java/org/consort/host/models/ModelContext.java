@@ -79,9 +79,12 @@ public final class ModelContext implements StateMachineContext {
         entering.incrementAndGet();
         try {
             Optional<Outcome.NotExecuted<?>> refused = refusal;
-            return refused.isPresent()
-                    ? CompletableFuture.completedFuture(refused.get().asFailure())
-                    : submissions.submit(Entries.MESSAGE, target, payload, level);
+            if (refused.isEmpty()) {
+                return submissions.submit(Entries.MESSAGE, target, payload, level);
+            }
+            CompletableFuture<Outcome<ByteBuffer>> failed = future();
+            failed.complete(refused.get().asFailure());
+            return failed;
         } finally {
             entering.decrementAndGet();
         }

@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.spi.CallbackFuture;
+import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +124,7 @@ public final class Callbacks {
     private void run(Runnable task, long cost) {
         try {
             runner = Thread.currentThread();
-            task.run();
+            ThreadRole.CALLBACK.run(task);
         } catch (Throwable e) {
             LOG.error("CONSORT-H101 group={} a callback failed; the group continues", group, e);
         } finally {

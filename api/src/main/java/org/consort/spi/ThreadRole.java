@@ -1,0 +1,29 @@
+package org.consort.spi;
+
+import org.jspecify.annotations.Nullable;
+
+/** Marks the threads that Consort needs to complete futures, so that a {@link CallbackFuture} can refuse to block them. */
+public enum ThreadRole {
+    /** Runs a callback of a group. */
+    CALLBACK,
+    /** Runs the event loop of a transport, which is the thread of one or more groups. */
+    EVENT_LOOP;
+
+    private static final ThreadLocal<@Nullable ThreadRole> CURRENT = new ThreadLocal<>();
+
+    /** Runs a task on the current thread, which has this role until the task returns. */
+    public void run(Runnable task) {
+        // A simulation runs everything on one thread, so the role must not outlive the task.
+        ThreadRole outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            task.run();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    boolean isCurrent() {
+        return CURRENT.get() == this;
+    }
+}
