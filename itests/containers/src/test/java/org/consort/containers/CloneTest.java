@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -83,6 +85,24 @@ class CloneTest {
 
         assertEquals(List.of("built"), Files.readAllLines(clone.resolve("builds")));
         assertTrue(Files.notExists(clone.resolve("distribution/target/building")));
+    }
+
+    @Test
+    void a_module_whose_pom_has_changed_is_built_without_its_old_classes() throws Exception {
+        tool("java", JAVA);
+        tool("javac", JAVA);
+        tool("mvn", MAVEN);
+        Path stale = Files.createDirectories(clone.resolve("protocols/host/target/quick/classes/library"));
+        Path current = Files.createDirectories(clone.resolve("api/target/quick/classes"));
+        Path pom = Files.createFile(clone.resolve("protocols/host/pom.xml"));
+        Files.setLastModifiedTime(Files.createFile(clone.resolve("api/pom.xml")), FileTime.fromMillis(0));
+        run("demo").expect(0);
+
+        Files.setLastModifiedTime(pom, FileTime.from(Instant.now().plusSeconds(60)));
+        run("demo").expect(0).says("building");
+
+        assertTrue(Files.notExists(stale));
+        assertTrue(Files.exists(current));
     }
 
     @Test
