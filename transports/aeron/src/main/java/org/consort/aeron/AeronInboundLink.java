@@ -245,7 +245,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
             why = "its data stream ended";
             drain(nowNanos);
         } else if (open != null && hasLastingGap(open, nowNanos)) {
-            spoilt("a gap in the data was not filled");
+            closeForBadInput("data with a gap that it never filled");
         }
         return messages;
     }
@@ -303,7 +303,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         int frames = 0;
         long bytes = receiveBuffer.available();
         if (bad) {
-            spoilt("a fragmented message, or one with a wrong length");
+            closeForBadInput("a fragmented message, or one with a wrong length");
         }
         while (!isGone() && next()) {
             frames++;
@@ -338,7 +338,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
 
     private boolean special(int word) {
         if (word != WireFormat.GOODBYE) {
-            spoilt("a frame of " + (word < 0 ? "negative length" : word + " bytes") + "; the limit is "
+            closeForBadInput("a frame of " + (word < 0 ? "negative length" : word + " bytes") + "; the limit is "
                     + request.frameLimitBytes());
             return false;
         }
@@ -353,7 +353,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         return false;
     }
 
-    private void spoilt(String what) {
+    private void closeForBadInput(String what) {
         why = "the peer sent " + what;
         context.counters().badFrames.increment();
         context.clientWarnings().warn("link from " + from + " closed: " + why, checkedRequest.address());
@@ -402,7 +402,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
             if (word == WireFormat.GOODBYE_ACK && state == State.LEAVING) {
                 end();
             } else if (word != WireFormat.BELL && word != WireFormat.GOODBYE_ACK) {
-                spoilt("an unknown control word " + word);
+                closeForBadInput("an unknown control word " + word);
             }
         }
     }
