@@ -41,10 +41,7 @@ final class MetricCatalogue {
                     "consort_group_leader_changes",
                     "leader.changes",
                     "Number of leader or sequencer changes seen, sampled once per second."),
-            counter(
-                    "consort_group_rejoins",
-                    "rejoins",
-                    "Number of times this node lost its membership and rejoined."),
+            counter("consort_group_rejoins", "rejoins", "Number of times this node lost its membership and rejoined."),
             counter(
                     "consort_group_ejections",
                     "ejections",
