@@ -19,7 +19,7 @@ import org.consort.spi.service.ServiceInvoker;
  * <pre>{@code
  * group.joined().join();
  * Services services = group.get(Services.class);
- * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each member that replicates it
+ * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each replica
  * Counter counter = services.proxy(Counter.class, "counter");                  // at any member
  * counter.add(5);
  * }</pre>

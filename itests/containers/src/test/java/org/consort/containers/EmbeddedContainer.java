@@ -144,7 +144,7 @@ final class EmbeddedContainer implements AutoCloseable {
 
     /** Why the group is not active. */
     String why() throws Exception {
-        return String.valueOf(ask("why"));
+        return String.valueOf(ask("stateDetail"));
     }
 
     void awaitMembers(int count) throws Exception {

@@ -53,7 +53,7 @@ class JavadocExampleTest {
             Group group = node.join(GroupSettings.named("g").seeds("127.0.0.1:" + port));
             group.joined().join();
             Services services = group.get(Services.class);
-            services.replicate(Counter.class, "counter", new PlainCounter()).active(); // at each member that carries it
+            services.replicate(Counter.class, "counter", new PlainCounter()).active(); // at each replica
             Counter counter = services.proxy(Counter.class, "counter"); // at any member
             counter.add(5);
 
