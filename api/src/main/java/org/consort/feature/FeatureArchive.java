@@ -1,0 +1,88 @@
+package org.consort.feature;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A feature with the jars of its bundles, in memory. {@link FeatureReader} creates one from files. Immutable. */
+public final class FeatureArchive {
+
+    private final FeatureDefinition definition;
+    private final Map<String, byte[]> jars;
+
+    private FeatureArchive(FeatureDefinition definition, Map<String, byte[]> jars) {
+        this.definition = definition;
+        this.jars = Map.copyOf(jars);
+    }
+
+    /**
+     * Starts an archive. Members read the document when they install the feature, and refuse it if its ID or bundles differ from the
+     * archive's.
+     */
+    public static Builder builder(String id, String json) {
+        return new Builder(id, json);
+    }
+
+    /** The feature, for all members. */
+    public FeatureDefinition definition() {
+        return definition;
+    }
+
+    /** A read-only view of the jar with this digest. */
+    public Optional<ByteBuffer> jar(String sha256) {
+        return Optional.ofNullable(jars.get(sha256))
+                .map(jar -> ByteBuffer.wrap(jar).asReadOnlyBuffer());
+    }
+
+    /** Collects the jars of an archive. Not thread-safe. */
+    public static final class Builder {
+
+        private final String id;
+        private final String json;
+        private final List<BundleArtifact> bundles = new ArrayList<>();
+        private final Map<String, byte[]> jars = new HashMap<>();
+
+        private Builder(String id, String json) {
+            this.id = id;
+            this.json = json;
+        }
+
+        /**
+         * Adds the next bundle of the document.
+         *
+         * @param jar copied
+         * @throws IllegalArgumentException if the ID is invalid, or the jar is empty or too large
+         */
+        public Builder bundle(String bundleId, byte[] jar) {
+            byte[] copy = jar.clone();
+            BundleArtifact bundle = new BundleArtifact(bundleId, sha256(copy), copy.length);
+            bundles.add(bundle);
+            jars.put(bundle.sha256(), copy);
+            return this;
+        }
+
+        /**
+         * Builds the archive.
+         *
+         * @throws IllegalArgumentException if the ID is invalid, or the feature is too large
+         */
+        public FeatureArchive build() {
+            return new FeatureArchive(new FeatureDefinition(id, json, bundles, ""), jars);
+        }
+
+        private static String sha256(byte[] jar) {
+            try {
+                return HexFormat.of()
+                        .formatHex(MessageDigest.getInstance("SHA-256").digest(jar));
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every JVM has SHA-256", e);
+            }
+        }
+    }
+}
