@@ -31,6 +31,7 @@
     <module>abstractions/control</module>
     <module>abstractions/database</module>
     <module>abstractions/equilibrium</module>
+    <module>abstractions/features</module>
     <module>abstractions/memory</module>
     <module>abstractions/services</module>
     <module>itests/simulation</module>
@@ -135,6 +136,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-equilibrium</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-features</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

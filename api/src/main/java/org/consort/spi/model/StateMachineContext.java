@@ -74,6 +74,14 @@ public interface StateMachineContext {
         return new CompletableFuture<>();
     }
 
+    /**
+     * Whether this node's setting {@code security.operators} allows a member to change what the group runs. The setting is local, so the
+     * answer must not affect the replicated state directly: submit it as this member's vote.
+     */
+    default boolean isOperator(MemberId member) {
+        return true;
+    }
+
     /** Runs a task on the group's thread. */
     void execute(Runnable task);
 

@@ -135,6 +135,11 @@ public final class ModelContext implements StateMachineContext {
     }
 
     @Override
+    public boolean isOperator(MemberId member) {
+        return context.security().mayChange(member.name());
+    }
+
+    @Override
     public void execute(Runnable task) {
         context.execute(() -> {
             if (!over) {

@@ -1,0 +1,120 @@
+package org.consort.features.machine;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consort.Outcome;
+import org.consort.feature.Deployment;
+import org.consort.feature.FeatureError;
+import org.consort.spi.feature.FeatureRuntime;
+import org.consort.spi.feature.StoredFeatures;
+import org.consort.spi.model.StateMachineContext;
+
+/**
+ * The first step of a member: if the group was founded again and this node has newer features on disk, it restores them. The founder does
+ * so, and so does any joiner that has seen a deployment that the founder missed. Until that succeeds, the node keeps its disk unchanged and
+ * is not ready. Group's thread.
+ */
+final class FeatureRecovery {
+
+    /** Each attempt may restart bundles at all members, so attempts become rare. */
+    private static final int MAX_PAUSE_TICKS = 300;
+
+    private final StateMachineContext context;
+    private final FeatureRuntime runtime;
+    private final Submitter submitter;
+    private final Runnable onChange;
+    private Optional<StoredFeatures> stored = Optional.empty();
+    private boolean hasRead;
+    private boolean isBusy;
+    private int pauseTicks = 1;
+    private int ticksLeft;
+    private String activity = "reading the features on this node's disk";
+
+    /** @param onChange calls {@link #advance} */
+    FeatureRecovery(StateMachineContext context, FeatureRuntime runtime, Submitter submitter, Runnable onChange) {
+        this.context = context;
+        this.runtime = runtime;
+        this.submitter = submitter;
+        this.onChange = onChange;
+    }
+
+    /** Takes the next step. Returns true when the group's features are the ones that this member should run. */
+    boolean advance(FeatureState state) {
+        if (!state.isRestorable() || state.status(context.group().self()).isPresent()) {
+            return true;
+        }
+        Optional<StoredFeatures> newer = stored.filter(each -> state.wouldRestore(each.features()));
+        Optional<Rollout> rollout = state.rollout();
+        if (hasRead && newer.isEmpty()) {
+            activity = "waiting while another member restores the group's features";
+            return rollout.filter(each -> each.action() == Deployment.Action.RESTORE)
+                    .isEmpty();
+        }
+        if (!isBusy && ticksLeft == 0) {
+            if (!hasRead) {
+                read(state.installed().revision());
+            } else if (rollout.isEmpty()) {
+                restore(newer.orElseThrow());
+            }
+        }
+        return false;
+    }
+
+    private void read(long revision) {
+        await(RuntimeCalls.guarded(() -> runtime.storedAfter(revision)), read -> {
+            stored = read;
+            hasRead = true;
+            activity = "restoring the features on this node's disk";
+        });
+    }
+
+    private void restore(StoredFeatures newer) {
+        var result = submitter.submit(
+                Proposal.restore(newer),
+                sha256 -> Optional.ofNullable(newer.jars().get(sha256)),
+                progress -> {});
+        await(result, outcome -> {
+            if (outcome instanceof Outcome.Done<Deployment> done) {
+                if (!done.value().succeeded()) {
+                    pause(done.value().reason());
+                }
+            } else if (!outcome.isRejected(FeatureError.IN_PROGRESS)) {
+                pause(outcome.toString());
+            }
+        });
+    }
+
+    private <T> void await(CompletableFuture<T> step, Consumer<T> then) {
+        isBusy = true;
+        var unused = step.whenComplete((result, failure) -> context.execute(() -> {
+            isBusy = false;
+            if (failure == null) {
+                then.accept(result);
+            } else {
+                pause(RuntimeCalls.message(failure));
+            }
+            onChange.run();
+        }));
+    }
+
+    private void pause(String problem) {
+        ticksLeft = pauseTicks;
+        pauseTicks = Math.min(2 * pauseTicks, MAX_PAUSE_TICKS);
+        activity = "this node has newer features on disk than the group, and keeps trying to restore them: " + problem
+                + ". It gives them up when you install, update or remove a feature";
+    }
+
+    boolean needsTicks() {
+        return ticksLeft > 0;
+    }
+
+    void tick() {
+        ticksLeft = Math.max(0, ticksLeft - 1);
+    }
+
+    /** What this member is waiting for, as a message for operators. */
+    String activity() {
+        return activity;
+    }
+}

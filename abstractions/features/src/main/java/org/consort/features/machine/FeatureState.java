@@ -1,0 +1,341 @@
+package org.consort.features.machine;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.View;
+import org.consort.feature.BundleArtifact;
+import org.consort.feature.Deployment;
+import org.consort.feature.Deployment.Action;
+import org.consort.feature.Deployment.Phase;
+import org.consort.feature.FeatureDefinition;
+import org.consort.feature.FeatureError;
+import org.consort.feature.FeatureSet;
+import org.consort.feature.MemberStatus;
+import org.consort.models.ByteStreamReader;
+import org.consort.models.DeclinedException;
+import org.consort.models.SnapshotFormat;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
+import org.consort.spi.feature.FeatureCodec;
+import org.consort.spi.model.Snapshot;
+
+/** The replicated state: the group's features and their jars, the members that run them, the deployment in progress, and the history. */
+final class FeatureState {
+
+    static final SnapshotFormat FORMAT = new SnapshotFormat(FeaturesFactory.NAME, 0x46454131);
+
+    private static final int HISTORY_RECORDS = 256;
+
+    private final SortedMap<MemberId, MemberStatus> statuses = new TreeMap<>();
+    private FeatureSet installed = FeatureSet.EMPTY;
+    private Jars jars = Jars.EMPTY;
+    private Optional<Rollout> rollout = Optional.empty();
+    private List<Deployment> history = List.of();
+    private List<Member> view = List.of();
+
+    /** True until members start a change that an operator has made. Until then, the newest features on any node's disk are the group's. */
+    private boolean restorable = true;
+
+    /** What users can query. Immutable. */
+    record Summary(
+            FeatureSet installed, Optional<Deployment> current, List<Deployment> history, List<MemberStatus> members) {
+
+        static final Summary EMPTY = new Summary(FeatureSet.EMPTY, Optional.empty(), List.of(), List.of());
+    }
+
+    // ---- entries
+
+    /**
+     * Begins a deployment.
+     *
+     * @throws DeclinedException if it can't begin
+     */
+    void propose(long index, MemberId submitter, Proposal proposal) {
+        if (rollout.isPresent()) {
+            Deployment other = rollout.get().describe();
+            throw new DeclinedException(
+                    FeatureError.IN_PROGRESS,
+                    "deployment " + other.id() + " of " + other.feature() + ", submitted at " + other.submitter()
+                            + ", is in progress: try again when it has ended");
+        }
+        FeatureSet proposed = proposal.action() == Action.RESTORE ? restored(proposal) : changed(proposal);
+        if (proposal.action() != Action.REMOVE) {
+            checkSize(proposed, proposal.limitBytes());
+        }
+        String label = proposed.get(proposal.name())
+                .or(() -> installed.get(proposal.name()))
+                .map(FeatureDefinition::id)
+                .orElse(names(proposed));
+        long missing = jars.missing(proposed).mapToLong(Jars.Chunk::length).sum();
+        rollout = Optional.of(new Rollout(index, submitter, proposal, label, proposed, missing));
+    }
+
+    private FeatureSet restored(Proposal proposal) {
+        if (!wouldRestore(proposal.features())) {
+            throw new DeclinedException(FeatureError.OUTDATED, "the group has newer features");
+        }
+        return proposal.features();
+    }
+
+    private FeatureSet changed(Proposal proposal) {
+        String name = proposal.name();
+        Optional<FeatureDefinition> previous = installed.get(name);
+        if (proposal.action() == Action.INSTALL && previous.isPresent()) {
+            throw new DeclinedException(
+                    FeatureError.ALREADY_INSTALLED,
+                    "feature " + previous.get().id() + " is installed already: use 'update' to replace it");
+        }
+        if (proposal.action() != Action.INSTALL && previous.isEmpty()) {
+            throw new DeclinedException(
+                    FeatureError.NOT_INSTALLED,
+                    "feature '" + name + "' is not installed; the group has " + names(installed));
+        }
+        Optional<FeatureDefinition> next = proposal.features()
+                .get(name)
+                .map(feature -> proposal.keepsWhere() && previous.isPresent()
+                        ? feature.withWhere(previous.get().where())
+                        : feature);
+        checkMembers(next);
+        Stream<FeatureDefinition> others =
+                installed.features().stream().filter(each -> !each.name().equals(name));
+        return new FeatureSet(
+                installed.revision() + 1, Stream.concat(others, next.stream()).toList());
+    }
+
+    /** A version that no member runs can't be checked. Usually its condition has a typing error. */
+    private void checkMembers(Optional<FeatureDefinition> feature) {
+        if (runners().findAny().isEmpty()) {
+            throw new DeclinedException(
+                    FeatureError.NO_MEMBER_SELECTED,
+                    "no member can run features yet: wait until a container of the group is ready");
+        }
+        if (feature.isPresent() && runners().noneMatch(feature.get()::selects)) {
+            throw new DeclinedException(
+                    FeatureError.NO_MEMBER_SELECTED,
+                    "'" + feature.get().where() + "' selects no member; their properties are "
+                            + runners()
+                                    .map(member -> member.name() + " " + member.properties())
+                                    .collect(Collectors.joining(", ")));
+        }
+    }
+
+    /** The previous version counts, because the group keeps it until the decision. */
+    private void checkSize(FeatureSet proposed, long limitBytes) {
+        Map<String, Integer> sizes = new HashMap<>();
+        for (BundleArtifact bundle : Stream.concat(installed.bundles().stream(), proposed.bundles().stream())
+                .toList()) {
+            if (sizes.computeIfAbsent(bundle.sha256(), digest -> bundle.sizeBytes()) != bundle.sizeBytes()) {
+                throw new MalformedException("two sizes for the digest of " + bundle.id());
+            }
+        }
+        long bytes = sizes.values().stream().mapToLong(Integer::longValue).sum();
+        if (bytes > limitBytes) {
+            throw new DeclinedException(
+                    FeatureError.LIMIT,
+                    "the group's bundles would take " + bytes
+                            + " bytes of each member's heap, and features.limit.bytes is " + limitBytes
+                            + ": remove a feature, or raise the limit and the heap of every node");
+        }
+        if (proposed.features().size() > FeatureSet.MAX_FEATURES) {
+            throw new DeclinedException(
+                    FeatureError.LIMIT,
+                    "a group can have " + FeatureSet.MAX_FEATURES + " features: remove one, or merge several");
+        }
+    }
+
+    private static String names(FeatureSet set) {
+        return set.features().isEmpty()
+                ? "no features"
+                : set.features().stream().map(FeatureDefinition::name).collect(Collectors.joining(", "));
+    }
+
+    /** Adds a chunk if it is the next one of the transfer. After a failed submission, the submitter sends the later chunks again. */
+    void append(Rollout transfer, Jars.Chunk chunk, byte[] bytes, long index) {
+        if (transfer.phase() == Phase.TRANSFERRING
+                && jars.missing(transfer.proposed()).findFirst().equals(Optional.of(chunk))) {
+            jars = jars.append(chunk.sha256(), bytes);
+            transfer.transferred(bytes.length, index);
+        }
+    }
+
+    void report(MemberId member, Report report) {
+        Task task = report.task();
+        // A joiner whose report was overtaken by a decision must carry that out too, before it is ready.
+        if (task.operation() == Task.Operation.COMMIT
+                && task.revision() == installed.revision()
+                && member(member).isPresent()) {
+            statuses.put(member, new MemberStatus(member, task.revision(), report.problem()));
+        }
+        rollout.ifPresent(current -> current.reported(member, report));
+    }
+
+    void withdraw(MemberId member) {
+        statuses.remove(member);
+        rollout.ifPresent(current -> current.left(member));
+    }
+
+    void viewChanged(View next) {
+        view = next.members();
+        statuses.keySet().stream()
+                .filter(member -> !next.contains(member))
+                .toList()
+                .forEach(this::withdraw);
+        rollout.filter(current -> !next.contains(current.submitter())).ifPresent(Rollout::submitterLeft);
+    }
+
+    /**
+     * Takes the decisions that the entries up to this index allow.
+     *
+     * @param ended receives the deployment if it ends
+     */
+    void advance(long index, Consumer<Deployment> ended) {
+        while (rollout.isPresent() && rollout.get().advance(participants(rollout.get()), index)) {
+            Rollout current = rollout.get();
+            switch (current.phase()) {
+                case STARTING -> restorable &= current.action() == Action.RESTORE;
+                case COMMITTING -> installed = current.proposed();
+                case COMMITTED, ROLLED_BACK -> ended.accept(end(current));
+                default -> {}
+            }
+        }
+    }
+
+    private Deployment end(Rollout current) {
+        rollout = Optional.empty();
+        jars = jars.retain(installed);
+        Deployment result = current.describe();
+        if (!result.dryRun()) {
+            List<Deployment> longer = new ArrayList<>(history);
+            longer.add(result);
+            history = List.copyOf(longer.subList(Math.max(0, longer.size() - HISTORY_RECORDS), longer.size()));
+        }
+        return result;
+    }
+
+    private List<Rollout.Participant> participants(Rollout current) {
+        return runners()
+                .map(member -> Rollout.Participant.of(
+                        member.id(),
+                        !installed.runBy(member).equals(current.proposed().runBy(member))))
+                .toList();
+    }
+
+    /** The members that have a runtime, oldest first. */
+    private Stream<Member> runners() {
+        return view.stream().filter(member -> statuses.containsKey(member.id()));
+    }
+
+    // ---- queries
+
+    FeatureSet installed() {
+        return installed;
+    }
+
+    Jars jars() {
+        return jars;
+    }
+
+    Optional<Rollout> rollout() {
+        return rollout;
+    }
+
+    /** The member of the view with this identity. */
+    Optional<Member> member(MemberId id) {
+        return view.stream().filter(member -> member.id().equals(id)).findFirst();
+    }
+
+    Optional<MemberStatus> status(MemberId member) {
+        return Optional.ofNullable(statuses.get(member));
+    }
+
+    boolean isRestorable() {
+        return restorable;
+    }
+
+    /** Whether these features from a node's disk should replace the group's. */
+    boolean wouldRestore(FeatureSet stored) {
+        return restorable && stored.revision() > installed.revision();
+    }
+
+    Summary summary() {
+        List<MemberStatus> members =
+                view.stream().flatMap(member -> status(member.id()).stream()).toList();
+        return new Summary(installed, rollout.map(Rollout::describe), history, members);
+    }
+
+    // ---- snapshots
+
+    Snapshot capture() {
+        ByteWriter out = new ByteWriter();
+        FeatureCodec.write(out, installed);
+        out.putFlag(restorable);
+        out.putList(
+                statuses.values(),
+                (to, each) -> to.putId(each.member()).putLong(each.revision()).putText(each.problem()));
+        out.putList(history, FeatureState::write);
+        out.putFlag(rollout.isPresent());
+        rollout.ifPresent(current -> current.write(out));
+        Jars captured = jars;
+        return stream -> FORMAT.write(stream, to -> {
+            to.putSection(out.buffer());
+            captured.write(to);
+        });
+    }
+
+    static FeatureState read(ByteStreamReader stream) throws IOException {
+        ByteReader in = stream.getSection(SnapshotFormat.ANY_LENGTH);
+        FeatureState read = new FeatureState();
+        read.installed = FeatureCodec.read(in);
+        read.restorable = in.getFlag();
+        in.getList(Integer.MAX_VALUE, from -> new MemberStatus(from.getId(), from.getLong(), from.getText()))
+                .forEach(status -> read.statuses.put(status.member(), status));
+        read.history = List.copyOf(in.getList(HISTORY_RECORDS, FeatureState::readDeployment));
+        read.rollout = in.getFlag() ? Optional.of(Rollout.read(in)) : Optional.empty();
+        in.atEnd();
+        read.jars = Jars.read(stream);
+        return read;
+    }
+
+    private static void write(ByteWriter out, Deployment record) {
+        out.putLong(record.id()).putByte(record.action().ordinal());
+        out.putText(record.feature()).putText(record.submitter());
+        out.putLong(record.time().toEpochMilli()).putFlag(record.dryRun());
+        out.putByte(record.phase().ordinal());
+        out.putLong(record.transferredBytes()).putLong(record.totalBytes()).putText(record.reason());
+        out.putList(
+                record.members(),
+                (to, each) ->
+                        to.putText(each.member()).putByte(each.step().ordinal()).putText(each.problem()));
+    }
+
+    private static Deployment readDeployment(ByteReader in) {
+        return new Deployment(
+                in.getCounter(),
+                Entries.constant(in, Action.values()),
+                in.getText(),
+                in.getText(),
+                Instant.ofEpochMilli(in.getLong()),
+                in.getFlag(),
+                Entries.constant(in, Phase.values()),
+                in.getCounter(),
+                in.getCounter(),
+                in.getText(),
+                in.getList(
+                        Integer.MAX_VALUE,
+                        from -> new Deployment.MemberResult(
+                                from.getText(), Entries.constant(from, Deployment.Step.values()), from.getText())));
+    }
+}

@@ -1,0 +1,89 @@
+package org.consort.features.machine;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.feature.Deployment;
+import org.consort.feature.FeatureChange;
+import org.consort.feature.FeatureError;
+import org.consort.feature.FeatureSet;
+import org.consort.feature.Features;
+import org.consort.feature.MemberStatus;
+import org.consort.spi.ValueFuture;
+import org.consort.spi.feature.FeatureBackend;
+import org.consort.spi.feature.FeatureRuntime;
+import org.consort.spi.model.Model;
+
+/** The object that users and the node's runtime hold. Thread-safe. */
+final class FeaturesApi implements Features, FeatureBackend {
+
+    private final LocalRegistry registry;
+
+    FeaturesApi(LocalRegistry registry) {
+        this.registry = registry;
+    }
+
+    @Override
+    public CompletableFuture<Deployment> submit(FeatureChange change, Consumer<Deployment> progress) {
+        Proposal proposal = Proposal.of(change, registry.limitBytes());
+        requireNonNull(progress, "progress");
+        Optional<FeaturesStateMachine> serving = registry.serving();
+        if (serving.isEmpty()) {
+            return ValueFuture.failed(Model.notJoined(registry.group()));
+        }
+        FeaturesStateMachine machine = serving.get();
+        // The members check this too. Here it saves the transfer.
+        Optional<String> refusal = LocalRegistry.operatorRefusal(machine.context(), machine.self())
+                .or(() -> change.archive().flatMap(archive -> registry.securityRefusal()));
+        if (refusal.isPresent()) {
+            return ValueFuture.failed(new Outcome.Rejected<>(FeatureError.NOT_ALLOWED, refusal.get()));
+        }
+        Function<String, Optional<ByteBuffer>> jars = sha256 -> change.archive().flatMap(each -> each.jar(sha256));
+        return ValueFuture.of(machine.submitter().submit(proposal, jars, progress));
+    }
+
+    @Override
+    public FeatureSet installed() {
+        return summary().installed();
+    }
+
+    @Override
+    public Optional<Deployment> current() {
+        return summary().current();
+    }
+
+    @Override
+    public List<Deployment> history() {
+        return summary().history();
+    }
+
+    @Override
+    public List<MemberStatus> members() {
+        return summary().members();
+    }
+
+    @Override
+    public Optional<String> whyNotReady() {
+        if (registry.runtime().isEmpty()) {
+            return Optional.of(
+                    "this node has no feature runtime; in a container, the bundle consort-deployer provides it");
+        }
+        return registry.serving().map(FeaturesStateMachine::whyNotReady).orElse(RuntimeDriver.NOT_A_MEMBER);
+    }
+
+    @Override
+    public Registration attach(FeatureRuntime runtime) {
+        return registry.attach(requireNonNull(runtime, "runtime"));
+    }
+
+    private FeatureState.Summary summary() {
+        return registry.serving().map(FeaturesStateMachine::summary).orElse(FeatureState.Summary.EMPTY);
+    }
+}

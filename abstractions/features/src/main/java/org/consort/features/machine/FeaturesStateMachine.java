@@ -1,0 +1,178 @@
+package org.consort.features.machine;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import org.consort.View;
+import org.consort.feature.FeatureError;
+import org.consort.models.ModelStateMachine;
+import org.consort.models.Responses;
+import org.consort.spi.ByteReader;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachineContext;
+
+/**
+ * Applies the log to the {@link FeatureState}. After each event, it lets the local parts do what the state now asks of this member. While
+ * anything is pending, a timer ticks once a second for timeouts and retries.
+ */
+final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
+
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** A runtime that reaches its timeout gets this long to report the cause, which is more useful than an expired round. */
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    private final LocalRegistry registry;
+    private final Submitter submitter;
+    private final RuntimeDriver driver;
+    private final RetriedEntry expiry;
+    private FeatureState state = new FeatureState();
+    private boolean ticking;
+    private long timedRound;
+    private long ticksInRound;
+    private volatile FeatureState.Summary summary = FeatureState.Summary.EMPTY;
+    private volatile Optional<String> whyNotReady = RuntimeDriver.NOT_A_MEMBER;
+
+    FeaturesStateMachine(StateMachineContext context, LocalRegistry registry) {
+        super(context, registry.counters());
+        this.registry = registry;
+        this.submitter = new Submitter(context, this::act);
+        this.driver = new RuntimeDriver(context, registry, submitter, this::act);
+        this.expiry = new RetriedEntry(context, this::act);
+    }
+
+    @Override
+    protected void begin(Optional<FeatureState> restored) {
+        restored.ifPresent(read -> state = read);
+        summary = state.summary();
+        registry.serve(this);
+    }
+
+    @Override
+    protected ByteBuffer execute(Entry entry, ByteReader in) {
+        switch (Entries.constant(in, Entries.Kind.values())) {
+            case PROPOSE -> propose(entry, in);
+            case CHUNK -> append(entry, in);
+            case REPORT -> state.report(entry.sender(), Report.read(in));
+            case EXPIRE -> {
+                long round = in.getLong();
+                state.rollout().ifPresent(current -> current.expired(round));
+            }
+            case WITHDRAW -> state.withdraw(entry.sender());
+        }
+        advance(entry.index());
+        return NOTHING;
+    }
+
+    private void propose(Entry entry, ByteReader in) {
+        long token = in.getLong();
+        state.propose(entry.index(), entry.sender(), Proposal.read(in));
+        if (entry.isLocal()) {
+            submitter.accepted(token, receipt(entry));
+        }
+    }
+
+    private void append(Entry entry, ByteReader in) {
+        long deployment = in.getLong();
+        String sha256 = in.getText(Jars.DIGEST_BYTES);
+        int offset = in.getInt();
+        byte[] bytes = in.getRest(Jars.CHUNK_BYTES);
+        state.rollout()
+                .filter(current ->
+                        current.id() == deployment && current.submitter().equals(entry.sender()))
+                .ifPresent(current ->
+                        state.append(current, new Jars.Chunk(sha256, offset, bytes.length), bytes, entry.index()));
+    }
+
+    @Override
+    public void viewChanged(View view) {
+        enter();
+        state.viewChanged(view);
+        advance(view.index());
+    }
+
+    private void advance(long index) {
+        state.advance(index, submitter::ended);
+        summary = state.summary();
+        summary.current().ifPresent(submitter::advanced);
+        act();
+    }
+
+    /** Acts on the state, unless this member is replaying entries from before it joined. */
+    private void act() {
+        if (state.member(self()).isEmpty()) {
+            return;
+        }
+        submitter.transfer(state);
+        driver.drive(state);
+        whyNotReady = driver.whyNotReady(state);
+        if (!ticking && (state.rollout().isPresent() || driver.needsTicks())) {
+            ticking = true;
+            context().callAfter(TICK.toNanos(), 0);
+        }
+    }
+
+    @Override
+    public void alarm(long token) {
+        enter();
+        ticking = false;
+        state.rollout().ifPresent(this::checkTimeout);
+        submitter.tick();
+        driver.tick();
+        act();
+    }
+
+    /** Every member times each round. The first entry that says so ends the round, so the members' clocks need not agree. */
+    private void checkTimeout(Rollout current) {
+        ticksInRound = current.round() == timedRound ? ticksInRound + 1 : 0;
+        timedRound = current.round();
+        if (ticksInRound >= current.timeout().plus(GRACE).dividedBy(TICK) && !expiry.isInFlight()) {
+            expiry.submit(Entries.expire(timedRound));
+        }
+    }
+
+    /** Notices a change of the registry. Any thread. */
+    void wake() {
+        context().execute(this::act);
+    }
+
+    /** Any thread. */
+    Submitter submitter() {
+        return submitter;
+    }
+
+    /** Any thread. */
+    FeatureState.Summary summary() {
+        return summary;
+    }
+
+    /** Any thread. */
+    Optional<String> whyNotReady() {
+        return whyNotReady;
+    }
+
+    @Override
+    public void stop() {
+        whyNotReady = RuntimeDriver.NOT_A_MEMBER;
+        driver.stop();
+        submitter.stop();
+    }
+
+    @Override
+    protected ByteBuffer malformed(String why) {
+        return Responses.rejected(FeatureError.MALFORMED, why);
+    }
+
+    @Override
+    protected Snapshot capture() {
+        return state.capture();
+    }
+
+    @Override
+    protected FeatureState read(InputStream in) throws IOException {
+        return FeatureState.FORMAT.read(in, FeatureState::read);
+    }
+}

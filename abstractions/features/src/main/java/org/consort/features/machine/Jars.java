@@ -1,0 +1,108 @@
+package org.consort.features.machine;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.consort.feature.BundleArtifact;
+import org.consort.feature.FeatureSet;
+import org.consort.models.ByteStreamReader;
+import org.consort.models.ByteStreamWriter;
+import org.consort.spi.feature.FeatureTask;
+
+/**
+ * The jars of a group, in chunks, by SHA-256. Immutable, so that snapshots and the runtime can read it on other threads. The runtime verifies
+ * the digests; the group's thread has no time for that.
+ */
+final class Jars implements FeatureTask.JarSource {
+
+    static final long MAX_BYTES = 512L << 20;
+    static final Jars EMPTY = new Jars(new TreeMap<>());
+
+    /** Small enough that other entries do not wait long behind a chunk. Only the last chunk of a jar is shorter. */
+    static final int CHUNK_BYTES = 64 << 10;
+
+    static final int DIGEST_BYTES = 64;
+
+    private final SortedMap<String, List<byte[]>> chunks;
+
+    /** A part of a jar. */
+    record Chunk(String sha256, int offset, int length) {}
+
+    private Jars(SortedMap<String, List<byte[]>> chunks) {
+        this.chunks = chunks;
+    }
+
+    /** The chunks that these features still need, in the order in which they must arrive. */
+    Stream<Chunk> missing(FeatureSet features) {
+        return features.bundles().stream().flatMap(this::missing).distinct();
+    }
+
+    private Stream<Chunk> missing(BundleArtifact bundle) {
+        int size = bundle.sizeBytes();
+        return IntStream.range(chunksOf(bundle.sha256()).size(), (size + CHUNK_BYTES - 1) / CHUNK_BYTES)
+                .map(index -> index * CHUNK_BYTES)
+                .mapToObj(offset -> new Chunk(bundle.sha256(), offset, Math.min(CHUNK_BYTES, size - offset)));
+    }
+
+    /** Returns these jars with the next chunk of one. Keeps the array. */
+    Jars append(String sha256, byte[] chunk) {
+        List<byte[]> longer = new ArrayList<>(chunksOf(sha256));
+        longer.add(chunk);
+        SortedMap<String, List<byte[]>> next = new TreeMap<>(chunks);
+        next.put(sha256, longer);
+        return new Jars(next);
+    }
+
+    /** Returns only the jars of these features. */
+    Jars retain(FeatureSet features) {
+        SortedMap<String, List<byte[]>> next = new TreeMap<>();
+        features.bundles().forEach(bundle -> next.put(bundle.sha256(), chunksOf(bundle.sha256())));
+        return new Jars(next);
+    }
+
+    @Override
+    public InputStream open(BundleArtifact bundle) {
+        return new SequenceInputStream(Collections.enumeration(chunksOf(bundle.sha256()).stream()
+                .map(ByteArrayInputStream::new)
+                .toList()));
+    }
+
+    private List<byte[]> chunksOf(String sha256) {
+        return chunks.getOrDefault(sha256, List.of());
+    }
+
+    void write(ByteStreamWriter out) throws IOException {
+        out.fields().putInt(chunks.size());
+        for (var jar : chunks.entrySet()) {
+            out.fields().putText(jar.getKey()).putInt(jar.getValue().size());
+            for (byte[] chunk : jar.getValue()) {
+                out.putBytes(chunk);
+            }
+        }
+    }
+
+    static Jars read(ByteStreamReader in) throws IOException {
+        SortedMap<String, List<byte[]>> read = new TreeMap<>();
+        long bytes = 0;
+        for (int jars = in.count(Integer.MAX_VALUE); jars > 0; jars--) {
+            String sha256 = in.getSection(DIGEST_BYTES).getRawText(DIGEST_BYTES);
+            List<byte[]> jar = new ArrayList<>();
+            for (int left = in.count(BundleArtifact.MAX_BYTES / CHUNK_BYTES); left > 0; left--) {
+                byte[] chunk = in.getBytes(CHUNK_BYTES);
+                bytes += chunk.length;
+                in.check(bytes <= MAX_BYTES, "its jars are too large");
+                jar.add(chunk);
+            }
+            read.put(sha256, jar);
+        }
+        return new Jars(read);
+    }
+}

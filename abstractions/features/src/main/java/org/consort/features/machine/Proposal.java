@@ -1,0 +1,91 @@
+package org.consort.features.machine;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.consort.feature.Deployment.Action;
+import org.consort.feature.FeatureChange;
+import org.consort.feature.FeatureDefinition;
+import org.consort.feature.FeatureSet;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.feature.FeatureCodec;
+import org.consort.spi.feature.StoredFeatures;
+
+/**
+ * A change as it is in the log. It names its jars, which follow in chunks if the group lacks them.
+ *
+ * @param name the feature that changes; empty for a restore
+ * @param features the new version of that feature, nothing for a removal, or all features for a restore
+ * @param keepsWhere whether an update keeps the previous version's condition
+ * @param timeoutMillis how long a member may take to start the feature
+ * @param limitBytes the submitter's limit for all jars of the group
+ */
+record Proposal(
+        Action action,
+        String name,
+        FeatureSet features,
+        boolean keepsWhere,
+        boolean dryRun,
+        long timeoutMillis,
+        long limitBytes,
+        Instant time) {
+
+    private static final int NAME_BYTES = 64;
+
+    static Proposal of(FeatureChange change, long limitBytes) {
+        Optional<FeatureDefinition> feature = change.archive()
+                .map(archive -> archive.definition().withWhere(change.where().orElse("")));
+        return new Proposal(
+                change.action(),
+                change.name(),
+                new FeatureSet(0, feature.stream().toList()),
+                change.where().isEmpty(),
+                change.isDryRun(),
+                change.timeout().toMillis(),
+                limitBytes,
+                change.time());
+    }
+
+    /** A smaller limit must not make the group lose features that it had. */
+    static Proposal restore(StoredFeatures stored) {
+        long timeout = FeatureChange.DEFAULT_TIMEOUT.toMillis();
+        return new Proposal(
+                Action.RESTORE, "", stored.features(), false, false, timeout, Jars.MAX_BYTES, stored.time());
+    }
+
+    /** Whether members change one at a time, because the previous version is serving. */
+    boolean isRolling() {
+        return action == Action.UPDATE || action == Action.RESTORE;
+    }
+
+    /** Whether this brings a new version of one feature. */
+    boolean addsVersion() {
+        return action == Action.INSTALL || action == Action.UPDATE;
+    }
+
+    void write(ByteWriter out) {
+        out.putByte(action.ordinal()).putText(name);
+        FeatureCodec.write(out, features);
+        out.putFlag(keepsWhere).putFlag(dryRun);
+        out.putLong(timeoutMillis).putLong(limitBytes).putLong(time.toEpochMilli());
+    }
+
+    static Proposal read(ByteReader in) {
+        Proposal read = new Proposal(
+                Entries.constant(in, Action.values()),
+                in.getText(NAME_BYTES),
+                FeatureCodec.read(in),
+                in.getFlag(),
+                in.getFlag(),
+                in.getLong(1, FeatureChange.MAX_TIMEOUT.toMillis()),
+                in.getLong(0, Jars.MAX_BYTES),
+                Instant.ofEpochMilli(in.getLong()));
+        List<String> names =
+                read.features.features().stream().map(FeatureDefinition::name).toList();
+        in.check(
+                read.action == Action.RESTORE || names.equals(read.addsVersion() ? List.of(read.name) : List.of()),
+                "a change with the wrong features");
+        return read;
+    }
+}

@@ -1,0 +1,47 @@
+package org.consort.features.machine;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.consort.Delivery;
+import org.consort.spi.model.StateMachineContext;
+
+/** Gets the latest of a series of entries into the log, even if the group is busy at first. Each entry replaces the one before it. */
+final class RetriedEntry {
+
+    private final StateMachineContext context;
+    private final Runnable onFailure;
+    private Optional<ByteBuffer> failed = Optional.empty();
+    private long submitted;
+    private long answered;
+
+    /** @param onFailure must arrange for a call of {@link #retry} */
+    RetriedEntry(StateMachineContext context, Runnable onFailure) {
+        this.context = context;
+        this.onFailure = onFailure;
+    }
+
+    void submit(ByteBuffer entry) {
+        long number = ++submitted;
+        failed = Optional.empty();
+        var unused = context.submit(entry.duplicate(), Delivery.ATOMIC)
+                .thenAccept(outcome -> context.execute(() -> {
+                    answered = Math.max(answered, number);
+                    if (number == submitted && !outcome.isDone()) {
+                        failed = Optional.of(entry);
+                        onFailure.run();
+                    }
+                }));
+    }
+
+    boolean isInFlight() {
+        return answered < submitted;
+    }
+
+    boolean hasFailed() {
+        return failed.isPresent();
+    }
+
+    void retry() {
+        failed.ifPresent(this::submit);
+    }
+}

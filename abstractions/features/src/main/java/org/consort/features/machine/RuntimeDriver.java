@@ -1,0 +1,153 @@
+package org.consort.features.machine;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.MemberId;
+import org.consort.feature.FeatureChange;
+import org.consort.feature.FeatureSet;
+import org.consort.feature.MemberStatus;
+import org.consort.spi.feature.FeatureRuntime;
+import org.consort.spi.feature.FeatureTask;
+import org.consort.spi.model.StateMachineContext;
+
+/**
+ * Makes this member's runtime follow the replicated state, and reports the results. It derives the next task from the state alone, so a
+ * joiner, a member that has restarted and a member in a deployment all use the same code. Group's thread.
+ */
+final class RuntimeDriver {
+
+    static final Optional<String> NOT_A_MEMBER = Optional.of("this node is not in the group");
+
+    private static final int RETRY_TICKS = 5;
+
+    private final StateMachineContext context;
+    private final MemberId self;
+    private final LocalRegistry registry;
+    private final Submitter submitter;
+    private final Runnable onChange;
+    private final RetriedEntry reports;
+    private Optional<FeatureRuntime> runtime = Optional.empty();
+    private Optional<FeatureRecovery> recovery = Optional.empty();
+
+    /** The last task that the runtime was given, and its result. */
+    private Optional<Task> task = Optional.empty();
+
+    private CompletableFuture<?> call = CompletableFuture.completedFuture(0);
+    private int ticksToRetry;
+
+    /** @param onChange calls {@link #drive} */
+    RuntimeDriver(StateMachineContext context, LocalRegistry registry, Submitter submitter, Runnable onChange) {
+        this.context = context;
+        this.self = context.group().self();
+        this.registry = registry;
+        this.submitter = submitter;
+        this.onChange = onChange;
+        this.reports = new RetriedEntry(context, onChange);
+    }
+
+    /** Begins the task that the state asks for, if it is a new one. This member must be in the view. */
+    void drive(FeatureState state) {
+        if (!runtime.equals(registry.runtime())) {
+            changeRuntime();
+        }
+        if (runtime.isEmpty() || recovery.filter(each -> !each.advance(state)).isPresent()) {
+            return;
+        }
+        recovery = Optional.empty();
+        due(state).filter(next -> !task.equals(Optional.of(next))).ifPresent(next -> begin(next, state));
+    }
+
+    private void changeRuntime() {
+        if (runtime.isPresent()) {
+            stop();
+            reports.submit(Entries.withdraw());
+        }
+        runtime = registry.runtime();
+        recovery = runtime.map(attached -> new FeatureRecovery(context, attached, submitter, onChange));
+    }
+
+    private Optional<Task> due(FeatureState state) {
+        long revision = state.installed().revision();
+        Optional<Rollout> rollout = state.rollout().filter(each -> each.involves(self));
+        if (rollout.isPresent()) {
+            return rollout.get().taskOf(self, revision);
+        }
+        return task.filter(last -> last.operation() == Task.Operation.COMMIT && last.revision() == revision)
+                .or(() -> Optional.of(new Task(Task.Operation.COMMIT, Task.NO_ROUND, revision)));
+    }
+
+    private void begin(Task next, FeatureState state) {
+        stop();
+        task = Optional.of(next);
+        CompletableFuture<?> begun = call(next, state);
+        call = begun;
+        var unused = begun.whenComplete((result, failure) -> context.execute(() -> {
+            if (task.equals(Optional.of(next)) && call.equals(begun)) {
+                int primaries = result instanceof Integer count ? count : 0;
+                finish(new Report(next, primaries, failure == null ? "" : RuntimeCalls.message(failure)));
+            }
+        }));
+    }
+
+    private CompletableFuture<?> call(Task next, FeatureState state) {
+        Optional<Rollout> rollout = state.rollout().filter(each -> each.round() == next.round());
+        Optional<Rollout> undecided = rollout.filter(each -> next.operation() != Task.Operation.COMMIT);
+        FeatureSet features = undecided.map(Rollout::proposed).orElse(state.installed());
+        Optional<String> refusal = undecided
+                .flatMap(each -> LocalRegistry.operatorRefusal(context, each.submitter()))
+                .or(() -> features.features().isEmpty() ? Optional.empty() : registry.securityRefusal());
+        if (refusal.isPresent()) {
+            return CompletableFuture.failedFuture(new SecurityException(refusal.get()));
+        }
+        Duration timeout = rollout.map(Rollout::timeout).orElse(FeatureChange.DEFAULT_TIMEOUT);
+        FeatureTask goal =
+                new FeatureTask(features, features.runBy(state.member(self).orElseThrow()), state.jars(), timeout);
+        FeatureRuntime attached = runtime.orElseThrow();
+        return switch (next.operation()) {
+            case PREPARE -> RuntimeCalls.guarded(() -> attached.prepare(goal));
+            case START -> RuntimeCalls.guarded(() -> attached.start(goal));
+            case COMMIT -> RuntimeCalls.guarded(() -> attached.commit(goal));
+        };
+    }
+
+    private void finish(Report report) {
+        reports.submit(Entries.report(report));
+        if (report.failed() && report.task().operation() == Task.Operation.COMMIT) {
+            ticksToRetry = RETRY_TICKS;
+            onChange.run();
+        }
+    }
+
+    boolean needsTicks() {
+        return ticksToRetry > 0
+                || reports.hasFailed()
+                || recovery.filter(FeatureRecovery::needsTicks).isPresent();
+    }
+
+    void tick() {
+        reports.retry();
+        recovery.ifPresent(FeatureRecovery::tick);
+        if (ticksToRetry > 0 && --ticksToRetry == 0) {
+            task = Optional.empty();
+        }
+    }
+
+    /** A member is ready when the log says so. It then takes part in every later deployment. */
+    Optional<String> whyNotReady(FeatureState state) {
+        Optional<MemberStatus> status = state.status(self);
+        if (status.isEmpty()) {
+            return Optional.of(recovery.map(FeatureRecovery::activity).orElse("starting the group's features"));
+        }
+        return status.map(MemberStatus::problem)
+                .filter(problem -> !problem.isEmpty())
+                .map(problem -> "this node can't run the group's features, and keeps trying: " + problem);
+    }
+
+    /** Cancels the current task. */
+    void stop() {
+        task = Optional.empty();
+        ticksToRetry = 0;
+        call.cancel(true);
+    }
+}

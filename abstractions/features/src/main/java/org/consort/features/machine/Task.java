@@ -1,0 +1,20 @@
+package org.consort.features.machine;
+
+/**
+ * A call that a member must make to its runtime.
+ *
+ * @param round the {@linkplain Rollout#round round} that waits for the result, or {@link #NO_ROUND}
+ * @param revision the revision of the features that the call is about
+ */
+record Task(Operation operation, long round, long revision) {
+
+    /** The round of a member that catches up by itself. No entry has this index. */
+    static final long NO_ROUND = 0;
+
+    /** The methods of {@link org.consort.spi.feature.FeatureRuntime}. */
+    enum Operation {
+        PREPARE,
+        START,
+        COMMIT
+    }
+}
