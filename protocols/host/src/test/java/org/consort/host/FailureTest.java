@@ -267,6 +267,49 @@ class FailureTest {
         }
     }
 
+    @Test
+    void a_node_with_a_duplicate_name_warns_once_a_minute() {
+        TestCluster cluster = new TestCluster("a", "b");
+        cluster.startAll("a", "b");
+        cluster.start("b", "x");
+
+        assertWarnsOnceAMinute(cluster, "give each node a unique name");
+    }
+
+    @Test
+    void a_node_with_another_secret_warns_once_a_minute() {
+        TestCluster cluster = new TestCluster("a", "b");
+        cluster.startAll("a");
+        cluster.network.changeSecret("at-b");
+        cluster.start("b");
+
+        assertWarnsOnceAMinute(cluster, "the same 'security' setting and secrets");
+    }
+
+    @Test
+    void a_node_that_only_waits_for_the_first_seed_does_not_warn() {
+        TestCluster cluster = new TestCluster("a", "b");
+        cluster.start("b");
+
+        assertEquals(List.of(), joinWarnings(cluster, 20_000));
+    }
+
+    private static void assertWarnsOnceAMinute(TestCluster cluster, String advice) {
+        assertEquals(List.of(), joinWarnings(cluster, 4_000));
+        for (int minute = 0; minute < 2; minute++) {
+            List<String> warnings = joinWarnings(cluster, 55_000);
+            assertEquals(1, warnings.size(), warnings::toString);
+            assertTrue(warnings.get(0).contains("WARN") && warnings.get(0).contains(advice), warnings::toString);
+        }
+    }
+
+    private static List<String> joinWarnings(TestCluster cluster, int millis) {
+        return logOf(() -> cluster.network.run(millis))
+                .lines()
+                .filter(line -> line.contains("CONSORT-H112"))
+                .toList();
+    }
+
     private static String logOf(Runnable action) {
         PrintStream before = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group.State;
 import org.consort.MemberId;
@@ -27,6 +28,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupStatus {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
+    /** A node is refused briefly while it tries its security levels, or while the group still counts its last incarnation. */
+    private static final long FIRST_WARNING_NANOS = 5_000_000_000L;
+
+    private static final long WARNING_PAUSE_NANOS = 60_000_000_000L;
 
     /** Both values change together. */
     private record Status(State state, String why) {}
@@ -45,6 +50,7 @@ public final class GroupStatus {
     private volatile ProtocolStack stack;
     private volatile String transport;
     private volatile Map<String, String> protocolStatistics = Map.of();
+    private volatile OptionalLong warningDueNanos = OptionalLong.empty();
 
     /** @param stack with which this node would found the group */
     public GroupStatus(String name, MemberId self, ProtocolStack stack, Callbacks callbacks, GroupCounters counters) {
@@ -116,6 +122,7 @@ public final class GroupStatus {
         stack = on;
         view = first;
         status = new Status(State.ACTIVE, "");
+        warningDueNanos = OptionalLong.empty();
         statistics(ofProtocol);
         FlightRecorder.view(name, first);
         callbacks.execute(() -> {
@@ -175,6 +182,16 @@ public final class GroupStatus {
         }
         if (!same && state == State.JOINING) {
             LOG.info("group={} member={} state=joining why=\"{}\"", name, self, why);
+        }
+    }
+
+    /** A round of the search has failed for a reason that needs an operator. Logs a warning if that persists, once a minute. */
+    public void misconfigured(String why, long nowNanos) {
+        if (warningDueNanos.isEmpty()) {
+            warningDueNanos = OptionalLong.of(nowNanos + FIRST_WARNING_NANOS);
+        } else if (nowNanos >= warningDueNanos.getAsLong()) {
+            warningDueNanos = OptionalLong.of(nowNanos + WARNING_PAUSE_NANOS);
+            LOG.warn("CONSORT-H112 group={} member={} can't join the group: {}", name, self, why);
         }
     }
 

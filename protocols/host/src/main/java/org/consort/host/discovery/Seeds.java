@@ -49,6 +49,8 @@ public final class Seeds {
         String why = "";
         /** What an operator has to correct; empty if that is not known. */
         String remedy = "";
+        /** Whether the node there has refused this one until an operator changes something. */
+        boolean isRefusing;
 
         int missed;
         /** Names of the nodes that may have the group's state, as the node there says. */
@@ -77,6 +79,13 @@ public final class Seeds {
             status = now;
             why = because;
             remedy = "";
+            isRefusing = false;
+        }
+
+        /** The node there refuses this one until an operator changes something. */
+        public void refuse(String because) {
+            update(Status.TURNED_AWAY, because);
+            isRefusing = true;
         }
     }
 
@@ -208,9 +217,7 @@ public final class Seeds {
                     seed.update(Status.SELF, "this node");
                     seed.isThisNode = true;
                 }
-                case SAME_NAME ->
-                    seed.update(
-                            Status.TURNED_AWAY, "a node with the same name as this node: give each node a unique name");
+                case SAME_NAME -> seed.refuse("a node with the same name as this node: give each node a unique name");
                 case SILENT, OTHER_MEMBER, INCOMPATIBLE, DENIED, NO_ADDRESS -> {
                     seed.update(Status.SILENT, why);
                     seed.remedy = remedy(refusal);
@@ -228,6 +235,14 @@ public final class Seeds {
                         + " version and TLS settings on all nodes";
             default -> "";
         };
+    }
+
+    /** The first answer of this round that needs an operator, with its address; empty if there is none. */
+    public Optional<String> misconfiguration() {
+        return all.values().stream()
+                .filter(seed -> seed.isRefusing || !seed.remedy.isEmpty())
+                .findFirst()
+                .map(seed -> seed.address + ": " + seed.why + (seed.remedy.isEmpty() ? "" : "; " + seed.remedy));
     }
 
     /** True if every address has answered, or will not in this round. */

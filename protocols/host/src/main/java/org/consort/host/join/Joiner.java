@@ -191,7 +191,7 @@ public final class Joiner {
                 seed.get().round = response.number();
             }
             case REFUSED -> {
-                seed.get().update(Status.TURNED_AWAY, "refused: " + response.why());
+                seed.get().refuse("refused: " + response.why());
                 context.notes().refused("the group refuses this node: " + response.why());
             }
             case RENEW -> {
@@ -306,6 +306,7 @@ public final class Joiner {
             return;
         }
         search.pause(nowNanos);
+        search.seeds().misconfiguration().ifPresent(why -> context.status().misconfigured(why, nowNanos));
         tryOtherLevel();
         if (!recovery.hasLog()) {
             context.explain(
