@@ -119,8 +119,8 @@ final class HostedGroup implements Group, LocalMember.Owner {
     static MemberId nextIdentity(String node, long after, Environment environment) {
         // If the clock was set back and the disk is full, this node does not know its last incarnations: random numbers
         // keep it from using one of them again.
-        long random = environment.random() & 0xffff;
-        long drawn = environment.wallClockMillis() << 16 | random;
+        long drawn = environment.timeBasedId();
+        long random = drawn & 0xffff;
         return new MemberId(node, Math.max(after + 1 + random, drawn));
     }
 

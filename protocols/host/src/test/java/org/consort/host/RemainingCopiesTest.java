@@ -9,6 +9,7 @@ import java.util.Set;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.host.member.MemberParts;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.RetainedState;
 import org.consort.host.wire.JoinRequest;
@@ -31,7 +32,8 @@ class RemainingCopiesTest {
         cluster.network.cutBoth("at-a", "at-b");
         cluster.network.cutBoth("at-a", "at-c");
         cluster.network.await("a waits", () -> cluster.group("a").state() == Group.State.BLOCKED);
-        copies = ((HostedGroup) cluster.group("a")).local().orElseThrow().remainingCopies();
+        copies = MemberParts.remainingCopies(
+                ((HostedGroup) cluster.group("a")).local().orElseThrow());
     }
 
     /** A node may have asked, joined a member that is out of reach, and be the only one with its state now. Its request was on the way for long. */

@@ -140,15 +140,14 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    /** Submits the waiting blocks to the protocol, as long as it accepts them. */
-    public void submitWaiting(View view) {
+    /** Submits the waiting blocks to the protocol, as long as it accepts them. They carry this member's ordinal. */
+    public void submitWaiting(int ordinal) {
         Protocol protocol = epochs.machine();
         // A machine whose epoch has ended would take blocks that belong to the next one.
         if (protocol == null || epochs.isEnding()) {
             return;
         }
 
-        int ordinal = view.members().get(view.rankOf(context.self())).ordinal();
         for (Delivery level : LEVELS) {
             while (protocol.accepts()) {
                 Optional<Block> block = submissions.take(level, ordinal);

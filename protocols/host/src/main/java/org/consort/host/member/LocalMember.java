@@ -129,6 +129,7 @@ public final class LocalMember {
     private final NetworkPaths paths;
     private final FrameSender sender;
     private final Suspicions suspicions;
+    private final LogApplier applier;
     private final LogStorage storage;
     private final DivergenceLog divergence;
     private final Epochs epochs;
@@ -188,7 +189,7 @@ public final class LocalMember {
         suspicions = new Suspicions(context, peers, sender, detector);
 
         // The log, and the protocols that order it.
-        LogApplier applier = new LogApplier(context.self(), submissions, host, upcalls);
+        applier = new LogApplier(context.self(), submissions, host, upcalls);
         storage = new LogStorage(context, this::snapshotStored);
         divergence = new DivergenceLog(
                 context.name(),
@@ -196,7 +197,15 @@ public final class LocalMember {
                 host.executors().records());
         epochs = new Epochs(context.self(), upcalls);
         driver = new ProtocolDriver(context, epochs, peers, suspicions, submissions);
-        state = new GroupState(context, applier, epochs, paths, storage, new MissingMembers(peers), owner.retained());
+        state = new GroupState(
+                context,
+                applier,
+                epochs,
+                paths,
+                storage,
+                new MissingMembers(peers),
+                owner.retained(),
+                this::updatingModel);
         pauses = new PauseMeter(context.name(), host.counters().pauses()::add);
         reads = new LinearizableReads(context, state, epochs, submissions);
         votes = new VoteAnswers(context, state, epochs, submissions);
@@ -207,7 +216,7 @@ public final class LocalMember {
 
         // The membership, and the ways into it.
         search = new GroupSearch(context, peers, paths, owner.seeds(), learned);
-        membership = new Membership(context, state, epochs, driver, peers, submissions);
+        membership = new Membership(context, state, applier, epochs, driver, peers, submissions);
         heartbeats = new Heartbeats(context, state, peers, sender, suspicions, storage);
         crashReports = new CrashReports(context, state, peers, sender, epochs, search, storage);
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
@@ -374,7 +383,7 @@ public final class LocalMember {
     }
 
     /** For tests. */
-    public RemainingCopies remainingCopies() {
+    RemainingCopies remainingCopies() {
         return remainingCopies;
     }
 
@@ -498,7 +507,7 @@ public final class LocalMember {
                         && submissions.hasWaiting()
                         && !backpressure.isThrottled(now)
                         && state.excluded().isEmpty()) {
-                    driver.submitWaiting(state.view());
+                    driver.submitWaiting(state.ordinal());
                 }
                 reads.ask(now);
                 epochs.burstEnd(now);
@@ -588,6 +597,10 @@ public final class LocalMember {
         stackChange.giveUp(why);
     }
 
+    private Optional<String> updatingModel() {
+        return modelUpdates.updating();
+    }
+
     private boolean hasSponsor() {
         return joiner.receiver().isPresent();
     }
@@ -625,7 +638,7 @@ public final class LocalMember {
             if (pauses.isWatching()) {
                 pauses.delivered(context.now());
             }
-            state.applier().deliver(block, firstIndex, epoch);
+            applier.deliver(block, firstIndex, epoch);
             context.counters().delivered(block.entries(), block.length());
             if (block.level() == Delivery.ATOMIC) {
                 sponsor.delivered(block);

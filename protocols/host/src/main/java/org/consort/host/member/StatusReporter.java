@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.View;
+import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.join.Sponsor;
@@ -85,34 +86,36 @@ final class StatusReporter implements MembershipListener {
 
     /** Reports whether the group can continue, and why not, or what else an operator has to know. */
     void report() {
-        String stalled = state.stalled();
-        boolean goesOn = stalled.isEmpty();
         if (state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
             return;
         }
+        String stalled = state.stalled();
         String trouble = storage.warning();
         String stopped = orderingWatchdog.warning();
-        if (goesOn && !stopped.isEmpty()) {
-            context.status().state(Group.State.BLOCKED, trouble.isEmpty() ? stopped : trouble);
-            return;
-        }
-        if (goesOn) {
-            context.status()
-                    .state(
-                            Group.State.ACTIVE,
-                            Stream.of(trouble, merge.warning(), sponsor.warning())
-                                    .filter(text -> !text.isEmpty())
-                                    .findFirst()
-                                    .orElse(""));
+        if (!stalled.isEmpty()) {
+            context.status().state(Group.State.BLOCKED, stalled + (trouble.isEmpty() ? advice() : ". " + trouble));
+        } else if (!stopped.isEmpty()) {
+            context.status().state(Group.State.BLOCKED, firstOf(trouble, stopped));
         } else {
-            String denial = merge.denial();
-            String advice = !denial.isEmpty()
-                    ? "; " + denial
-                    : !state.forceable().isEmpty()
-                            ? ". " + crashReports.missingReports()
-                                    + state.forceAdvice(remainingCopies.withoutFiles(), remainingCopies.unheard())
-                            : "";
-            context.status().state(Group.State.BLOCKED, stalled + (trouble.isEmpty() ? advice : ". " + trouble));
+            context.status().state(Group.State.ACTIVE, firstOf(trouble, merge.warning(), sponsor.warning()));
         }
+    }
+
+    /** What an operator can do about a stall, to be appended to its reason; empty if there is nothing. */
+    private String advice() {
+        String denial = merge.denial();
+        if (!denial.isEmpty()) {
+            return "; " + denial;
+        }
+        if (state.forceable().isEmpty()) {
+            return "";
+        }
+        return ". " + crashReports.missingReports()
+                + new ForceAdvice(context.name(), state.namedStack())
+                        .text(remainingCopies.withoutFiles(), remainingCopies.unheard());
+    }
+
+    private static String firstOf(String... warnings) {
+        return Stream.of(warnings).filter(text -> !text.isEmpty()).findFirst().orElse("");
     }
 }

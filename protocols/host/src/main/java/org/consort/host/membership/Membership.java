@@ -2,6 +2,7 @@ package org.consort.host.membership;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.View;
@@ -15,12 +16,13 @@ import org.consort.host.epochs.EarlyFrames;
 import org.consort.host.epochs.Epochs;
 import org.consort.host.epochs.ProtocolDriver;
 import org.consort.host.epochs.ResolvedStack;
+import org.consort.host.log.LogApplier;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.runtime.Environment;
 import org.consort.host.state.GroupState;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.spi.protocol.EpochStart;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ public final class Membership {
 
     private final MemberContext context;
     private final GroupState state;
+    private final LogApplier applier;
     private final Epochs epochs;
     private final ProtocolDriver driver;
     private final Peers peers;
@@ -42,12 +45,14 @@ public final class Membership {
     public Membership(
             MemberContext context,
             GroupState state,
+            LogApplier applier,
             Epochs epochs,
             ProtocolDriver driver,
             Peers peers,
             SubmissionQueue submissions) {
         this.context = context;
         this.state = state;
+        this.applier = applier;
         this.epochs = epochs;
         this.driver = driver;
         this.peers = peers;
@@ -63,8 +68,7 @@ public final class Membership {
 
     /** Founds the group. */
     public void found() {
-        Environment environment = context.environment();
-        long line = environment.wallClockMillis() << 16 | environment.random() & 0xffff;
+        long line = context.environment().timeBasedId();
         View view = new View(
                 line,
                 1,
@@ -75,8 +79,8 @@ public final class Membership {
                 List.of(context.introduction()));
         state.stack().factory().validate(state.stack().settings(), view);
         LOG.info("group={} member={} founds line={}", context.name(), context.self(), Long.toHexString(line));
-        state.lineage().found(view);
-        state.applier().begin(view, 1);
+        applier.lineage().found(view);
+        applier.begin(view, 1);
         start(view, 1, Arrival.FOUNDED);
     }
 
@@ -93,14 +97,14 @@ public final class Membership {
      * @param early frames of the protocol that arrived before the view
      */
     public void join(View view, EarlyFrames early) {
-        state.applier().install(view);
+        applier.install(view);
         start(view, state.epoch(), Arrival.ADMITTED);
         early.replay(driver::frame);
     }
 
     /** The group was recovered from its members' logs, and continues in this view. */
     public void resume(View view) {
-        state.applier().install(view);
+        applier.install(view);
         start(view, state.epoch(), Arrival.RECOVERED);
     }
 
@@ -133,7 +137,7 @@ public final class Membership {
                             + " the state that this node had retained: line={} epoch={} index={} previous={} stack=\"{}\"",
                     facts);
         }
-        state.applier().install(view);
+        applier.install(view);
         start(view, state.epoch() + 1, Arrival.RETAINED);
     }
 
@@ -158,7 +162,7 @@ public final class Membership {
     /** The protocol has installed a view. */
     public void install(View view) {
         View before = state.view();
-        state.applier().install(view);
+        applier.install(view);
         List<String> lost = peers.enter(view, context.now());
         LOG.info(
                 "group={} view={} index={} members={} previous={}",
@@ -172,6 +176,11 @@ public final class Membership {
         }
     }
 
+    /** The view stays the same, but its members have the addresses of another transport. {@link #beginEpoch} publishes that. */
+    public void moved(View same) {
+        applier.moved(same);
+    }
+
     // ---- later epochs
 
     /** Stops the protocol, and starts that of the current stack after the last entry, in the current view. */
@@ -183,10 +192,34 @@ public final class Membership {
         driver.replayEarly(nowNanos);
     }
 
+    /**
+     * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself, which was not decided. It can't enter that
+     * view and continue: then it stays in the one before, and blocks of members that joined later can't be applied.
+     *
+     * @param isSeeking whether this node is recovering the group from its log, and so is in none of these views
+     */
+    public int salvage(UndeliveredTail held, boolean isSeeking) {
+        long before = state.lastIndex();
+        boolean follows = true;
+        for (UndeliveredTail.Entry entry : held.entries()) {
+            if (entry instanceof UndeliveredTail.Entered entered) {
+                follows &= isSeeking || entered.view().contains(context.self());
+                if (follows) {
+                    applier.install(entered.view());
+                }
+            } else if (entry instanceof UndeliveredTail.Ordered ordered && applier.knows(ordered.block())) {
+                int next = ordered.block().level() == Delivery.ATOMIC ? 1 : 0;
+                // Members out of reach may have given receipts of the present epoch for other entries.
+                applier.deliver(ordered.block(), state.lastIndex() + next, state.epoch() + 1);
+            }
+        }
+        return (int) (state.lastIndex() - before);
+    }
+
     /** Ends the epoch without a vote, and continues alone with this stack in this view. */
     public void force(ProtocolStack stack, View view) {
         state.forceStack(stack);
-        state.applier().install(view);
+        applier.install(view);
         peers.enter(view, context.now());
         peers.leaveBehind();
         beginEpoch(Cause.FORCED, context.now());
@@ -227,7 +260,7 @@ public final class Membership {
      * good as proof of a crash. The only member of a view stays, since the group's state would be lost with it.
      */
     public void endUnlessAlone(String why) {
-        if (context.phase() == Phase.MEMBER && state.view().size() == 1) {
+        if (context.phase() == Phase.MEMBER && state.isAlone()) {
             context.status()
                     .state(Group.State.BLOCKED, why + "; it stays, since no other member has the group's state");
             return;

@@ -3,6 +3,7 @@ package org.consort.host.ordering;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.metrics.PauseMeter;
@@ -84,7 +85,7 @@ public final class OrderingWatchdog {
                 + " s although submissions are waiting, so protocol '"
                 + state.namedStack().protocol()
                 + "' may have failed. If this persists, restart the protocol or switch to another one with: "
-                + state.forceCommand();
+                + new ForceAdvice(context.name(), state.namedStack()).command();
     }
 
     /** Members that have not ended an earlier epoch are alive, so nobody suspects them, and no protocol knows of more than its own epoch. */

@@ -8,6 +8,7 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
@@ -266,7 +267,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         context.explain("this node has the group's log up to epoch " + present.epoch()
                 + " and is recovering the group with the other nodes that have it: "
                 + (present.stalled().isEmpty() ? "" : present.stalled() + "; ")
-                + "it does not found a new group while it has this log. " + state.forceAdvice(Set.of(), Set.of()));
+                + "it does not found a new group while it has this log. "
+                + new ForceAdvice(context.name(), state.namedStack()).text(Set.of(), Set.of()));
     }
 
     // ---- 5. end the old epochs
@@ -307,7 +309,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     @Override
     public void deliver(RecoveringEpoch by, Block block, long firstIndex) {
         if (block.level() == Delivery.ATOMIC && ending.isEmpty()) {
-            state.applier().deliver(block, firstIndex, by.epoch());
+            state.replay(block, firstIndex, by.epoch());
             if (state.followChange()) {
                 ending = Optional.of(new Ending(state.view(), true));
             }

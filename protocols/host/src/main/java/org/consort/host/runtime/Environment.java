@@ -50,6 +50,11 @@ public interface Environment {
     /** Milliseconds since 1970: used for identities that have to grow, never for waiting. */
     long wallClockMillis();
 
+    /** An identity that grows with time: {@link #wallClockMillis}, followed by 16 random bits. */
+    default long timeBasedId() {
+        return wallClockMillis() << 16 | random() & 0xffff;
+    }
+
     /**
      * All addresses of a host name, as numbers, asked for now. May block.
      *

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.consort.Delivery;
 import org.consort.Force;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -359,7 +358,7 @@ public final class ForcedStackChange {
             return new Done(go.token(), 0, 0, 0, List.of(), why);
         }
         View before = state.view();
-        int salvaged = salvage(undeliveredTail());
+        int salvaged = membership.salvage(undeliveredTail(), recovery.isSeeking());
         long last = state.lastIndex();
         Set<String> names = new TreeSet<>();
         List.of(before, state.view()).forEach(view -> view.members().forEach(member -> names.add(member.name())));
@@ -400,30 +399,6 @@ public final class ForcedStackChange {
                             + " and save them in their divergence files",
                     facts);
         }
-    }
-
-    /**
-     * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself, which was not decided. It can't enter that
-     * view and continue: then it stays in the one before, and blocks of members that joined later can't be applied.
-     */
-    private int salvage(UndeliveredTail held) {
-        long before = state.lastIndex();
-        boolean isSeeking = recovery.isSeeking();
-        boolean follows = true;
-        for (UndeliveredTail.Entry entry : held.entries()) {
-            if (entry instanceof UndeliveredTail.Entered entered) {
-                follows &= isSeeking || entered.view().contains(context.self());
-                if (follows) {
-                    state.applier().install(entered.view());
-                }
-            } else if (entry instanceof UndeliveredTail.Ordered ordered
-                    && state.applier().knows(ordered.block())) {
-                int next = ordered.block().level() == Delivery.ATOMIC ? 1 : 0;
-                // Members out of reach may have given receipts of the present epoch for other entries.
-                state.applier().deliver(ordered.block(), state.lastIndex() + next, state.epoch() + 1);
-            }
-        }
-        return (int) (state.lastIndex() - before);
     }
 
     private void conclude(Task now, Done done) {

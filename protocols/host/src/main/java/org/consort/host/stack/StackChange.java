@@ -102,7 +102,7 @@ public final class StackChange implements MembershipListener {
         this.orderingWatchdog = orderingWatchdog;
         this.pauses = pauses;
         this.vote = state.vote();
-        this.migration = new TransportMigration(context, state, paths, detector, this::submit);
+        this.migration = new TransportMigration(context, state, membership, paths, detector, this::submit);
     }
 
     // ---- 1. propose

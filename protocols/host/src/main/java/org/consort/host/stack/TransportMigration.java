@@ -13,6 +13,7 @@ import org.consort.Outcome;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.epochs.StackVote;
+import org.consort.host.membership.Membership;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.NetworkPaths;
@@ -43,6 +44,7 @@ final class TransportMigration {
 
     private final MemberContext context;
     private final GroupState state;
+    private final Membership membership;
     private final NetworkPaths paths;
     private final FailureDetector detector;
     private final Function<StackEntry, CompletableFuture<Outcome<ByteBuffer>>> log;
@@ -62,11 +64,13 @@ final class TransportMigration {
     TransportMigration(
             MemberContext context,
             GroupState state,
+            Membership membership,
             NetworkPaths paths,
             FailureDetector detector,
             Function<StackEntry, CompletableFuture<Outcome<ByteBuffer>>> log) {
         this.context = context;
         this.state = state;
+        this.membership = membership;
         this.paths = paths;
         this.detector = detector;
         this.log = log;
@@ -218,7 +222,7 @@ final class TransportMigration {
     boolean commit(StackVote.Decision.Change change, NetworkPath path) {
         boolean migrates = path != paths.main();
         if (migrates) {
-            state.applier().moved(change.moved(state.view()));
+            membership.moved(change.moved(state.view()));
             paths.switchTo(path, state.view());
         }
         paths.clearMigrationTarget();

@@ -1,11 +1,10 @@
 package org.consort.host.state;
 
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.ProtocolStack;
@@ -24,9 +23,7 @@ import org.consort.host.log.StateMachines;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.MissingProtocol;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.network.TransportAddress;
 import org.consort.host.peers.NetworkPaths;
-import org.consort.host.runtime.Environment;
 import org.consort.host.storage.LogStorage;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -54,7 +51,7 @@ public final class GroupState implements GroupSnapshot.Source {
     private final MissingMembers missing;
     private final RetainedState retained;
     private final StackVote vote = new StackVote();
-    private final Set<String> updatingModels = new LinkedHashSet<>();
+    private final Supplier<Optional<String>> updatingModel;
     private final StackValidator validator;
     private ResolvedStack stack;
     /** Name of the transport that the log says the group runs on. A log may be recovered over another. */
@@ -69,6 +66,7 @@ public final class GroupState implements GroupSnapshot.Source {
     private long excludedNanos;
     private long blockedDueNanos;
 
+    /** @param updatingModel gives the name of a model whose bundle is being updated, if there is one */
     public GroupState(
             MemberContext context,
             LogApplier applier,
@@ -76,7 +74,8 @@ public final class GroupState implements GroupSnapshot.Source {
             NetworkPaths paths,
             LogStorage storage,
             MissingMembers missing,
-            RetainedState retained) {
+            RetainedState retained,
+            Supplier<Optional<String>> updatingModel) {
         this.context = context;
         this.applier = applier;
         this.epochs = epochs;
@@ -84,6 +83,7 @@ public final class GroupState implements GroupSnapshot.Source {
         this.storage = storage;
         this.missing = missing;
         this.retained = retained;
+        this.updatingModel = updatingModel;
         this.validator = new StackValidator(context.modules());
         this.transport = mainPath().transport;
         String configured = context.group().asked().protocol();
@@ -95,10 +95,6 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     // ---- the log
-
-    public LogApplier applier() {
-        return applier;
-    }
 
     @Override
     public long lastIndex() {
@@ -119,20 +115,9 @@ public final class GroupState implements GroupSnapshot.Source {
         return storage.isDurable();
     }
 
-    /** The bundle of a model is being updated from now on, or no longer. */
-    public void updatingModel(String name, boolean updating) {
-        if (updating) {
-            updatingModels.add(name);
-        } else {
-            updatingModels.remove(name);
-        }
-    }
-
     @Override
     public Optional<String> missingModel() {
-        return updatingModels.stream()
-                .findFirst()
-                .map(name -> "model '" + name + "' is being replaced at " + context.self());
+        return updatingModel.get().map(name -> "model '" + name + "' is being replaced at " + context.self());
     }
 
     @Override
@@ -202,8 +187,7 @@ public final class GroupState implements GroupSnapshot.Source {
     public List<String> memberAddresses() {
         return applier.view()
                 .map(v -> v.members().stream()
-                        .flatMap(m -> TransportAddress.of(m).stream())
-                        .map(TransportAddress::toString)
+                        .flatMap(m -> MissingMembers.addressesOf(m).stream())
                         .toList())
                 .orElse(List.of());
     }
@@ -227,8 +211,7 @@ public final class GroupState implements GroupSnapshot.Source {
         Member self = rank < 0
                 ? new Member(now.nextOrdinal(), is.id(), is.addresses(), is.properties())
                 : now.members().get(rank);
-        Environment environment = context.environment();
-        long drawn = environment.wallClockMillis() << 16 | environment.random() & 0xffff;
+        long drawn = context.environment().timeBasedId();
         return new View(
                 isAutomatic ? View.siblingLine(now.line(), drawn) : View.forcedLine(now.line(), drawn),
                 now.number() + 1,
@@ -320,6 +303,11 @@ public final class GroupState implements GroupSnapshot.Source {
         return adoptStack(decided.get().stack()).or(this::otherTransport);
     }
 
+    /** Applies a block that a protocol delivers while the group is recovered from disk. {@link #followChange} has to follow. */
+    public void replay(Block block, long firstIndex, long epoch) {
+        applier.deliver(block, firstIndex, epoch);
+    }
+
     /** Applies a view without this node. */
     public void replay(View view) {
         applier.install(view);
@@ -409,36 +397,6 @@ public final class GroupState implements GroupSnapshot.Source {
             LOG.info("group={} state={} why=\"{}\"", context.name(), why.isEmpty() ? "active" : "blocked", why);
             context.statusChanged();
         }
-    }
-
-    /**
-     * What an operator can do if the nodes that this one waits for never return, and what that may lose.
-     *
-     * @param forgetful nodes that have returned without their files
-     * @param unheard nodes outside the view that may have the group's state
-     */
-    public String forceAdvice(Set<String> forgetful, Set<String> unheard) {
-        String further = unheard.isEmpty()
-                ? ""
-                : " and " + String.join(", ", unheard) + ", which may also have the group's state,";
-        String condition = forgetful.isEmpty()
-                ? "If the missing nodes" + further + " never return, and do not continue without this one either"
-                : String.join(", ", forgetful)
-                        + " returned without files (see consort.data), and can't report who else may have the"
-                        + " group's state. If nobody has";
-        return condition + ", force the group with: " + forceCommand()
-                + ", or in Java with Group.changeStack. The group then continues with the state of the reachable"
-                + " nodes, and anything that only the others have is lost";
-    }
-
-    /** The command that restarts the group's current protocol. */
-    public String forceCommand() {
-        ProtocolStack present = namedStack();
-        StringBuilder words = new StringBuilder(present.protocol());
-        new TreeMap<>(present.settings())
-                .forEach((key, value) ->
-                        words.append(' ').append(key).append('=').append(value));
-        return "consort shell \"stack set " + context.name() + " " + words + " --force\"";
     }
 
     /** When the protocol excluded this member. */

@@ -90,6 +90,11 @@ public final class ModelBundleUpdates {
                 Outcome.Reason.BUSY, "model '" + name + "' is being replaced at this node; try again in a moment");
     }
 
+    /** The name of a model that is being updated; empty if there is none. */
+    public Optional<String> updating() {
+        return updates.values().stream().findFirst().map(update -> update.slot.name());
+    }
+
     /**
      * The current version of a model is about to be removed.
      *
@@ -98,7 +103,6 @@ public final class ModelBundleUpdates {
     void removing(ModelSlot slot, CompletableFuture<Boolean> gone) {
         Update update = new Update(slot, gone);
         updates.put(slot.number(), update);
-        state.updatingModel(slot.name(), true);
         if (context.phase() != Phase.MEMBER) {
             context.finish(End.RENEWED, state.missingModel().orElseThrow());
             return;
@@ -276,7 +280,6 @@ public final class ModelBundleUpdates {
 
     private void forget(Update update) {
         updates.remove(update.slot.number());
-        state.updatingModel(update.slot.name(), false);
         Spool saved = update.state;
         context.executors().transfer().execute(() -> {
             try {

@@ -1,0 +1,13 @@
+package org.consort.host.member;
+
+import org.consort.host.recovery.RemainingCopies;
+
+/** Gives tests in other packages the parts that a member does not publish. */
+public final class MemberParts {
+
+    private MemberParts() {}
+
+    public static RemainingCopies remainingCopies(LocalMember of) {
+        return of.remainingCopies();
+    }
+}
