@@ -92,8 +92,13 @@ public interface Services {
      *
      * @param timeout timeout of a blocking call, after which it throws {@link OutcomeUnknownException}
      * @throws IllegalArgumentException if the type is not an interface or can't be encoded, or the timeout is less than 1 ms
+     * @throws UnsupportedOperationException if this object does not implement {@link ServiceInvoker}. The object that
+     *     {@code group.get(Services.class)} returns always does; other implementations must implement it or override this method
      */
     default <T> T proxy(Class<T> type, String name, Duration timeout) {
+        // Only in a default method is 'this' the object that users hold. A proxy that the model created would still
+        // call the
+        // old version after a bundle update.
         if (!(this instanceof ServiceInvoker invoker)) {
             throw new UnsupportedOperationException(getClass().getName() + " does not implement ServiceInvoker");
         }

@@ -41,7 +41,7 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
         return new Rejection(
                 ConnectFailure.INCOMPATIBLE,
                 Optional.empty(),
-                "this node speaks wire version " + ours + ", the connecting node " + theirs);
+                "this node uses wire version " + ours + ", but the connecting node uses " + theirs);
     }
 
     /**

@@ -154,7 +154,7 @@ public abstract class OutboundHandshake implements DialAttempt {
         if (message.major() != framing.major()) {
             fail(
                     ConnectFailure.INCOMPATIBLE,
-                    "it speaks wire version " + message.version() + ", this node " + framing.version());
+                    "it uses wire version " + message.version() + ", but this node uses " + framing.version());
         } else if (message.type() == MessageType.CHALLENGE) {
             challenge(message.body());
         } else {
