@@ -890,6 +890,99 @@ paths:
             application/json:
               schema: { $ref: "#/components/schemas/Job" }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/features:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: listFeatures
+      summary: List the group's features
+      responses:
+        "200":
+          description: The features that the group has decided to run, sorted by name, from this node's replica
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [revision, features, problems]
+                additionalProperties: false
+                properties:
+                  revision: { type: integer, description: "The number of committed deployments" }
+                  features: { type: array, items: { $ref: "#/components/schemas/Feature" } }
+                  problems: { $ref: "#/components/schemas/FeatureProblems" }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      operationId: deployFeature
+      summary: Install or update a feature at all members, or at none
+      description: Always requires a token with the role operate. Requests from web pages are refused.
+      security:
+        - token: []
+      parameters:
+        - { name: action, in: query, schema: { enum: [install, update], default: install } }
+        - { name: where, in: query, description: "Selects the members that run the feature, for example role=worker. Empty selects all. By default, an update keeps the previous condition", schema: { type: string } }
+        - $ref: "#/components/parameters/dryRun"
+        - $ref: "#/components/parameters/startTimeout"
+        - $ref: "#/components/parameters/progress"
+      requestBody:
+        required: true
+        description: The feature's document, or a ZIP file with the document as feature.json and the jars that it refers to. The content type is ignored
+        content:
+          application/json:
+            schema: { type: object, description: "An OSGi feature (Compendium 8, chapter 159)" }
+          application/zip:
+            schema: { type: string, format: binary }
+      responses:
+        "200": { $ref: "#/components/responses/Deployed" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/features/{feature}:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - { name: feature, in: path, required: true, description: "The name of a feature, which is its artifact ID", schema: { type: string } }
+    get:
+      operationId: getFeature
+      summary: Get a feature with its bundles
+      responses:
+        "200":
+          description: The feature
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - $ref: "#/components/schemas/Feature"
+                  - required: [bundles, problems]
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      operationId: removeFeature
+      summary: Remove a feature from all members
+      description: Always requires a token with the role operate. Requests from web pages are refused.
+      security:
+        - token: []
+      parameters:
+        - $ref: "#/components/parameters/dryRun"
+        - $ref: "#/components/parameters/startTimeout"
+        - $ref: "#/components/parameters/progress"
+      responses:
+        "200": { $ref: "#/components/responses/Deployed" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/deployments:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: listDeployments
+      summary: List the latest deployments, including the one in progress
+      parameters:
+        - { name: last, in: query, description: "The maximum number of deployments", schema: { type: integer, default: 20 } }
+      responses:
+        "200":
+          description: The deployments, oldest first. A dry run is listed only while it is in progress
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [deployments]
+                additionalProperties: false
+                properties:
+                  deployments: { type: array, items: { $ref: "#/components/schemas/Deployment" } }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/modules:
     get:
       operationId: listModules
@@ -1036,7 +1129,39 @@ components:
       description: >
         A linearizable read sees every write that any member acknowledged before the request. A local read returns immediately, but may be stale.
       schema: { enum: [linearizable, local], default: linearizable }
+    dryRun:
+      name: dryRun
+      in: query
+      description: Resolve the bundles at every member, but change nothing
+      schema: { type: boolean, default: false }
+    startTimeout:
+      name: timeoutMillis
+      in: query
+      description: How long each member may take to start the feature and become healthy
+      schema: { type: integer, minimum: 1, maximum: 3600000, default: 60000 }
+    progress:
+      name: progress
+      in: query
+      description: Stream the progress as application/x-ndjson
+      schema: { type: boolean, default: false }
   responses:
+    Deployed:
+      description: >
+        The deployment has ended. It may have been rolled back, so check succeeded. With progress=true, the response has one JSON object on each line,
+        and the last one is the deployment or a problem.
+      content:
+        application/json:
+          schema: { $ref: "#/components/schemas/Deployment" }
+        application/x-ndjson:
+          schema:
+            oneOf:
+              - type: object
+                required: [progress]
+                additionalProperties: false
+                properties:
+                  progress: { type: string, description: "A line for people. An empty one only keeps the connection alive" }
+              - $ref: "#/components/schemas/Deployment"
+              - $ref: "#/components/schemas/Problem"
     Acked:
       description: The operation is in the log
       content:
@@ -1291,6 +1416,61 @@ components:
           type: object
           description: The time from submission to delivery on this node; empty if there were no submissions
           properties: { medianMicros: { type: integer }, p99Micros: { type: integer } }
+    Feature:
+      type: object
+      required: [name, id, version, where, bundleCount]
+      additionalProperties: false
+      properties:
+        name: { type: string }
+        id: { type: string, description: "groupId:artifactId:version" }
+        version: { type: string }
+        where: { type: string, description: "The condition that selects the members; empty for all" }
+        bundleCount: { type: integer }
+        bundles:
+          type: array
+          description: Not in lists
+          items:
+            type: object
+            required: [id, sha256, sizeBytes]
+            additionalProperties: false
+            properties: { id: { type: string }, sha256: { type: string }, sizeBytes: { type: integer } }
+        problems: { $ref: "#/components/schemas/FeatureProblems" }
+        document: { type: string, description: "The feature's JSON. Not in lists, and only for a token with the role operate, because it may contain passwords" }
+    FeatureProblems:
+      type: array
+      description: The members that can't run the group's features
+      items:
+        type: object
+        required: [member, problem]
+        additionalProperties: false
+        properties: { member: { type: string }, problem: { type: string } }
+    Deployment:
+      type: object
+      required: [id, time, action, feature, submitter, dryRun, phase, transferredBytes, totalBytes, succeeded, reason, members]
+      additionalProperties: false
+      properties:
+        id: { type: integer, description: "The index of the log entry that began it" }
+        time: { type: string, format: date-time, description: "By the submitter's clock" }
+        action: { enum: [INSTALL, UPDATE, REMOVE, RESTORE] }
+        feature: { type: string, description: "The feature's ID; for RESTORE, the names of the features" }
+        submitter: { type: string, description: "The member that submitted it" }
+        dryRun: { type: boolean }
+        phase: { enum: [TRANSFERRING, INSTALLING, STARTING, COMMITTING, ROLLING_BACK, COMMITTED, ROLLED_BACK], description: "The last two are final. A dry run always ends with ROLLED_BACK" }
+        transferredBytes: { type: integer }
+        totalBytes: { type: integer, description: "The size of the jars that the group lacked" }
+        succeeded: { type: boolean, description: "Whether it was committed or, for a dry run, resolved at all members" }
+        reason: { type: string, description: "Why it failed; otherwise empty" }
+        members:
+          type: array
+          items:
+            type: object
+            required: [member, step, problem]
+            additionalProperties: false
+            properties:
+              member: { type: string }
+              step: { enum: [WAITING, INSTALLED, STARTING, HEALTHY, FAILED, LEFT] }
+              problem: { type: string }
+        summary: { type: string, description: "The result in one line, for people. Not in lists" }
     Fellow:
       type: object
       required: [name, self, role, linkTo, linkFrom, suspected]

@@ -1,6 +1,8 @@
 package org.consort.http;
 
 import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.consort.Group;
+import org.consort.feature.FeatureReader;
 
-/** A request, as the handlers of routes see it. Its body has arrived. Used by one thread at a time. */
+/** A request, as the handlers of routes see it. Its body has arrived, unless the route is an upload. Used by one thread at a time. */
 final class ApiRequest {
 
     private final HttpServletRequest request;
@@ -28,9 +31,18 @@ final class ApiRequest {
      *
      * @param groups of this node
      * @param schedulers of the groups' jobs
+     * @param featureReaders empty while the deployer is not running
      * @param bounds on requests
+     * @param audit records who has changed what
+     * @param exchanges the requests in progress
      */
-    record ServerContext(GroupTracker groups, SchedulerTracker schedulers, HttpSettings.Bounds bounds) {}
+    record ServerContext(
+            GroupTracker groups,
+            SchedulerTracker schedulers,
+            List<FeatureReader> featureReaders,
+            HttpSettings.Bounds bounds,
+            AuditLog audit,
+            Exchanges exchanges) {}
 
     ApiRequest(HttpServletRequest request, Routes.Found found, byte[] body, ServerContext serverContext) {
         this.request = request;
@@ -49,6 +61,37 @@ final class ApiRequest {
 
     SchedulerTracker schedulers() {
         return serverContext.schedulers();
+    }
+
+    FeatureReader featureReader() {
+        return serverContext.featureReaders().stream()
+                .findFirst()
+                .orElseThrow(() -> new Problem(
+                                Problem.UNAVAILABLE,
+                                "no-deployer",
+                                "this node can't read features, because its deployer is not running; 'consort status' shows why")
+                        .later());
+    }
+
+    /** Adds a record with the client's name to the audit log. */
+    void audit(String what) {
+        serverContext.audit().began(request, what);
+    }
+
+    /** Whether the server is stopping, or the client has disconnected. Call it seldom. */
+    boolean isAbandoned() {
+        return serverContext.exchanges().isStopping()
+                || ClientConnection.of(request).isClosed();
+    }
+
+    /** Whether a web page has sent this request. Browsers name the origin of all requests that may change something. */
+    boolean isFromPage() {
+        return request.getHeader("Origin") != null;
+    }
+
+    /** Whether the client has sent a token with this role. */
+    boolean hasToken(Role role) {
+        return request.getRemoteUser() != null && request.isUserInRole(role.label());
     }
 
     /** The group that the path names. */
@@ -111,6 +154,11 @@ final class ApiRequest {
     /** The body: a JSON object with the route's fields. A missing body counts as an empty object. */
     JsonFields fields() {
         return new JsonFields("", body.length == 0 ? Map.of() : Json.readObject(body), route.fields());
+    }
+
+    /** The body of an {@link Route.Load#UPLOAD}, as it arrives. The caller must limit how much it reads. */
+    InputStream input() throws IOException {
+        return request.getInputStream();
     }
 
     /** The bytes of the body. */

@@ -4,8 +4,11 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.consort.Group;
+import org.consort.feature.FeatureReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +33,8 @@ final class ApiServlet extends HttpServlet {
 
     ApiServlet(HttpSettings.Bounds bounds, AuditLog audit) {
         this.audit = audit;
-        this.serverContext = new ApiRequest.ServerContext(new GroupTracker(), new SchedulerTracker(), bounds);
+        this.serverContext = new ApiRequest.ServerContext(
+                new GroupTracker(), new SchedulerTracker(), new CopyOnWriteArrayList<>(), bounds, audit, exchanges);
         this.streams = new EventStreams(bounds);
         this.routes = new Routes(streams);
         this.room = new Semaphore(bounds.requests());
@@ -49,7 +53,7 @@ final class ApiServlet extends HttpServlet {
                 ApiRequest asked = new ApiRequest(request, found, NO_BODY, serverContext);
                 asked.wantRole(found.route().role());
                 streams.serve(asked, request, response);
-            } else if (!found.route().method().equals("GET") && BodyReader.hasBody(request)) {
+            } else if (needsBody(found.route()) && BodyReader.hasBody(request)) {
                 Exchange exchange = exchanges.begin(request, response);
                 var unused = BodyReader.read(exchange, request, serverContext.bounds())
                         .thenApply(body -> answer(request, found, body))
@@ -75,6 +79,10 @@ final class ApiServlet extends HttpServlet {
         }
     }
 
+    private static boolean needsBody(Route route) {
+        return !route.method().equals("GET") && route.load() != Route.Load.UPLOAD;
+    }
+
     private ApiResponse answer(HttpServletRequest request, Routes.Found found, byte[] body) {
         ApiResponse response = response(request, found, body);
         audit.responded(request, found.route().role(), response.status());
@@ -84,7 +92,7 @@ final class ApiServlet extends HttpServlet {
     private ApiResponse response(HttpServletRequest request, Routes.Found found, byte[] body) {
         Route route = found.route();
         Semaphore permits = route.load() == Route.Load.OPERATOR ? reserve : room;
-        boolean waits = route.load() != Route.Load.LOCAL;
+        boolean waits = route.load() == Route.Load.GROUP || route.load() == Route.Load.OPERATOR;
         if (waits && !permits.tryAcquire()) {
             return new Problem(
                             Problem.UNAVAILABLE,
@@ -127,6 +135,10 @@ final class ApiServlet extends HttpServlet {
 
     SchedulerTracker schedulers() {
         return serverContext.schedulers();
+    }
+
+    List<FeatureReader> featureReaders() {
+        return serverContext.featureReaders();
     }
 
     /** Ends all event streams, and waits a little for the responses to other requests. */

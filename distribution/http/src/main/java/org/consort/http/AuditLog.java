@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs who has changed something over HTTP: changes of groups and jobs always, changes of data at the level {@code DEBUG}. Counts the requests that were denied
+ * Logs who has changed something over HTTP: changes of groups, jobs and features always, changes of data at the level {@code DEBUG}. Counts the requests that were denied
  * access, and logs them at most once per second. Thread-safe.
  */
 final class AuditLog implements LongSupplier {
@@ -35,6 +35,11 @@ final class AuditLog implements LongSupplier {
         } else if (!request.getMethod().equals("GET") && !request.getMethod().equals("HEAD")) {
             LOG.atLevel(role == Role.OPERATE ? Level.INFO : Level.DEBUG).log("{} status={}", describe(request), status);
         }
+    }
+
+    /** A request is about to do something that its path does not show. */
+    void began(HttpServletRequest request, String what) {
+        LOG.info("{} {}", describe(request), what);
     }
 
     /** A request was denied access. */

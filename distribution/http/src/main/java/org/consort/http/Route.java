@@ -26,7 +26,9 @@ record Route(
         /** The handler waits for the group. */
         GROUP,
         /** The same, but operators need it most when other requests wait for a group that does not answer. There is always room for some. */
-        OPERATOR
+        OPERATOR,
+        /** The handler reads the body itself, after it has checked the client, and limits the number of its requests. */
+        UPLOAD
     }
 
     /** Answers requests, on a thread of the server. */

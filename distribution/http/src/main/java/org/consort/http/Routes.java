@@ -31,6 +31,8 @@ final class Routes {
                 .flatMap(List::stream)
                 .forEach(route -> all.add(route.role(Role.WRITE)));
         JobHandlers.routes().forEach(route -> all.add(route.role(Role.OPERATE)));
+        all.addAll(FeatureHandlers.routes());
+        all.addAll(new DeploymentHandlers().routes());
         all.addAll(new PulseHandlers(streams.room()).routes());
     }
 

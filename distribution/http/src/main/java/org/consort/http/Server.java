@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.consort.Group;
+import org.consort.feature.FeatureReader;
 import org.consort.scheduler.Scheduler;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -88,6 +89,17 @@ public final class Server {
     /** Removes a scheduler. */
     public void removeScheduler(Scheduler scheduler) {
         servlet.schedulers().remove(scheduler);
+    }
+
+    /** Adds the service that reads uploaded features. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void addFeatureReader(FeatureReader reader) {
+        servlet.featureReaders().add(reader);
+    }
+
+    /** Removes it. */
+    public void removeFeatureReader(FeatureReader reader) {
+        servlet.featureReaders().remove(reader);
     }
 
     /**

@@ -20,7 +20,7 @@ import org.consort.launcher.client.WatchOption;
 /**
  * Runs commands in the container behind a Unix-domain socket.
  *
- * <p>The client sends a mode ({@code run}, {@code shell} or {@code lines}) and a command, both as modified UTF-8 with a length, then its standard
+ * <p>The client sends a mode ({@code run}, {@code shell} or {@code lines}), a command, and the user's working directory, each as modified UTF-8 with a length. Then it sends its standard
  * input, or, in mode {@code lines}, a line for each prompt. The container answers in frames: a type (1 output, 2 error output, 3 end, 4 prompt, 5
  * completions), a length, and bytes. The four bytes of an end are the exit code. Those of a prompt are a question, or a single zero to ask for the
  * next command. Completions are the words with which a command can begin, one a line.
@@ -95,6 +95,8 @@ final class Client {
             DataOutputStream out = new DataOutputStream(Channels.newOutputStream(channel));
             out.writeUTF(mode);
             out.writeUTF(command.strip());
+            // The script runs this process in the home, because the path of a socket must be short.
+            out.writeUTF(System.getProperty("consort.directory", System.getProperty("user.dir")));
             out.flush();
             if (mode.equals("shell")) {
                 Thread pump = new Thread(() -> copyInput(channel), "consort-input");

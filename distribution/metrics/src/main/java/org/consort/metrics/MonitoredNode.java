@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consort.Group;
+import org.consort.feature.FeatureReader;
 import org.consort.spi.transport.Transport;
 
 /**
@@ -16,6 +17,7 @@ import org.consort.spi.transport.Transport;
  * @param groups that are open
  * @param transports with their names
  * @param denials how many HTTP requests were denied access
+ * @param featureReaders not empty if this node deploys features
  * @param configured names of the groups that should be open
  * @param timeoutMillis how long a group's thread may be inactive before it counts as stuck
  */
@@ -23,6 +25,7 @@ record MonitoredNode(
         List<Group> groups,
         Map<Transport, String> transports,
         List<LongSupplier> denials,
+        List<FeatureReader> featureReaders,
         Supplier<Set<String>> configured,
         long timeoutMillis) {
 
@@ -33,6 +36,7 @@ record MonitoredNode(
         this(
                 new CopyOnWriteArrayList<>(),
                 new ConcurrentHashMap<>(),
+                new CopyOnWriteArrayList<>(),
                 new CopyOnWriteArrayList<>(),
                 configured,
                 TIMEOUT_MILLIS);

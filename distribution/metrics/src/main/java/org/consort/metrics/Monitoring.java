@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.consort.Group;
+import org.consort.feature.FeatureReader;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -78,6 +79,17 @@ public final class Monitoring {
     /** Removes it. */
     public void removeDenials(LongSupplier count) {
         node.denials().remove(count);
+    }
+
+    /** Adds the service whose presence shows that this node deploys features. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void addFeatureReader(FeatureReader reader) {
+        node.featureReaders().add(reader);
+    }
+
+    /** Removes it. */
+    public void removeFeatureReader(FeatureReader reader) {
+        node.featureReaders().remove(reader);
     }
 
     /** Registers the pages and the checks. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consort.Group;
+import org.consort.feature.Features;
 
 /**
  * The health probes of a node. They need no credentials, so the answers contain the names and states of groups, but no
@@ -26,7 +27,7 @@ enum Probe {
             }
         }
     },
-    /** Whether the node is in all configured groups, and none of them is blocked. */
+    /** Whether the node is in all configured groups, none of them is blocked, and it runs their features. */
     READY {
         @Override
         void look(MonitoredNode node, List<String> faults) {
@@ -38,6 +39,8 @@ enum Probe {
                 missing.remove(group.name());
                 if (group.state() != Group.State.ACTIVE) {
                     faults.add("group '" + group.name() + "' is " + group.state());
+                } else if (!node.featureReaders().isEmpty() && lacksFeatures(group)) {
+                    faults.add("the features of group '" + group.name() + "' are not running");
                 }
             }
             missing.forEach(name -> faults.add("group '" + name + "' is not open"));
@@ -62,6 +65,15 @@ enum Probe {
     };
 
     abstract void look(MonitoredNode node, List<String> faults);
+
+    private static boolean lacksFeatures(Group group) {
+        try {
+            return group.get(Features.class).whyNotReady().isPresent();
+        } catch (IllegalArgumentException e) {
+            // The group does not have the model.
+            return false;
+        }
+    }
 
     /** The name in URLs and tags. */
     String label() {

@@ -27,6 +27,7 @@ final class SingleMemberGroup implements AutoCloseable {
             new CopyOnWriteArrayList<>(),
             new ConcurrentHashMap<>(),
             List.of(() -> 7),
+            new CopyOnWriteArrayList<>(),
             () -> Set.of("orders"),
             TIMEOUT_MILLIS);
     final Watchdog watchdog = new Watchdog();

@@ -21,7 +21,8 @@ final class CommandHelp {
             MemoryCommands.USAGE,
             EquilibriumCommands.USAGE,
             ServiceCommands.USAGE,
-            JobCommands.USAGE);
+            JobCommands.USAGE,
+            FeatureCommands.USAGE);
 
     static final String OVERVIEW = """
             group list                        the groups, their states, and the reasons for them
@@ -37,6 +38,7 @@ final class CommandHelp {
             equilibrium list|propose NAME VALUE|view NAME|freeze NAME   agreements outside the log
             service list                      the group's replicated services, and their replicas
             job submit COMMAND|list|show ID|output ID|cancel ID|history   the group's jobs, if it has a scheduler
+            feature install FILE|update FILE|remove NAME|list|show NAME|history   deploy bundles to all members or to none
             status                            the health of this node, and any problems
             help COMMAND                      all options of a command, with examples
             felix:help                        the commands of the OSGi framework (lb, scr:list, ...)
@@ -67,6 +69,9 @@ final class CommandHelp {
             job submit tar czf backup.tgz data --time 600
             job submit --shell 'sort names | uniq' --after first
             job list --watch
+            feature install shop.json --dry-run
+            feature update shop.json --where role=worker --timeout 120
+            feature history --last 5
             """.lines().toList();
 
     private CommandHelp() {}
@@ -103,7 +108,7 @@ final class CommandHelp {
             if (verbs.isEmpty()) {
                 all.add(name);
             }
-            Pattern.compile("\\[(--[a-z]+)")
+            Pattern.compile("\\[(--[a-z-]+)")
                     .matcher(usage)
                     .results()
                     .forEach(option -> all.add(name + " " + option.group(1)));

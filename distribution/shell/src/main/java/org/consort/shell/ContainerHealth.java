@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.consort.Group;
+import org.consort.feature.Features;
 
 /** Whether this container is in all its configured groups, and the problems if it is not. */
 final class ContainerHealth {
@@ -19,10 +22,13 @@ final class ContainerHealth {
 
     private final GroupTracker groups;
     private final Problems problems;
+    private final BooleanSupplier deploys;
     private List<Group> seen = List.of();
     private List<Problems.Problem> wrong = List.of();
 
-    ContainerHealth(GroupTracker groups, Problems problems) {
+    /** If the container {@code deploys} features, it is healthy only when it runs those of its groups. */
+    ContainerHealth(GroupTracker groups, Problems problems, BooleanSupplier deploys) {
+        this.deploys = deploys;
         this.groups = groups;
         this.problems = problems;
     }
@@ -91,7 +97,23 @@ final class ContainerHealth {
             found.add(new Problems.Problem(
                     "not in any group yet; groups are configured in etc/org.consort.group-NAME.cfg", false));
         }
+        // Never lasting: the node tries again, and a feature may need a while to start.
+        seen.forEach(group -> featureProblem(group).ifPresent(text -> found.add(new Problems.Problem(text, false))));
         wrong = List.copyOf(found);
+    }
+
+    private Optional<String> featureProblem(Group group) {
+        if (!deploys.getAsBoolean() || group.state() != Group.State.ACTIVE) {
+            return Optional.empty();
+        }
+        try {
+            return group.get(Features.class)
+                    .whyNotReady()
+                    .map(why -> "features of group '" + group.name() + "': " + why);
+        } catch (IllegalArgumentException e) {
+            // The group does not have the model.
+            return Optional.empty();
+        }
     }
 
     private String waitingFor() {

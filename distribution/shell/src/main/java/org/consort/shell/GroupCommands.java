@@ -12,7 +12,9 @@ import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.feature.FeatureReader;
 import org.consort.spi.NameSuggestions;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -42,6 +44,9 @@ public final class GroupCommands {
 
     private final GroupTracker groups = new GroupTracker();
     private final Problems problems;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    private volatile @Nullable FeatureReader featureReader;
 
     /** Called by Declarative Services. */
     @Activate
@@ -134,8 +139,8 @@ public final class GroupCommands {
     public void status(CommandSession session, Object[] given) throws InterruptedException {
         Arguments arguments = new Arguments(STATUS_USAGE, given);
         arguments.words(0);
-        ContainerHealth health =
-                new ContainerHealth(groups, problems).await(arguments.number("--wait", 0), session.getConsole());
+        ContainerHealth health = new ContainerHealth(groups, problems, () -> featureReader != null)
+                .await(arguments.number("--wait", 0), session.getConsole());
         health.print(session.getConsole(), arguments.has("--json"));
         if (!health.isGood()) {
             throw new CommandFailure(CommandFailure.UNHEALTHY, "");

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -49,11 +50,13 @@ final class ShellSession implements Runnable {
     private void serve(DataInputStream in, DataOutputStream out) throws IOException {
         String mode = in.readUTF();
         String command = in.readUTF();
+        String directory = in.readUTF();
         PrintStream console =
                 new PrintStream(new OutputFraming(out, OutputFraming.OUTPUT), true, StandardCharsets.UTF_8);
         PrintStream errors = new PrintStream(new OutputFraming(out, OutputFraming.ERROR), true, StandardCharsets.UTF_8);
         int code;
         try (CommandSession session = processor.createSession(InputStream.nullInputStream(), console, errors)) {
+            session.currentDir(Path.of(directory));
             session.put("SCOPE", "consort:gogo:felix:*");
             BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
             if (mode.equals("run")) {

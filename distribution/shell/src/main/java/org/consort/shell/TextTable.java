@@ -26,6 +26,10 @@ final class TextTable {
         return this;
     }
 
+    List<Map<String, Object>> rows() {
+        return rows;
+    }
+
     void print(PrintStream out, boolean json) {
         if (json) {
             out.println(Json.of(rows));

@@ -6,11 +6,11 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A blocking client for the HTTP API of one node. It does not use {@code java.net.http}, which would add a second to the start of a process that
@@ -20,8 +20,6 @@ public final class ApiClient {
 
     private static final int MOST_PORT = 65_535;
     static final int CONNECT_MILLIS = 5_000;
-    /** A node answers within 30 s unless its {@code timeout.ms} is longer. */
-    static final int ANSWER_MILLIS = 60_000;
 
     private static final String DEFAULT_PORT = ":7880";
     private static final int FIRST_FAILURE = 300;
@@ -104,7 +102,20 @@ public final class ApiClient {
      * @throws IOException if no answer came
      */
     public Answer send(String method, String path, Optional<byte[]> body) throws IOException {
-        URI address = URI.create(root + path);
+        return send(new Request(method, path, body, Optional.empty()));
+    }
+
+    /**
+     * Sends a request once, and passes on the lines of a successful response as they arrive. The answer then has no text.
+     *
+     * @throws IOException if no answer came, or if it broke off
+     */
+    public Answer follow(String method, String path, Optional<byte[]> body, Consumer<String> lines) throws IOException {
+        return send(new Request(method, path, body, Optional.of(lines)));
+    }
+
+    private Answer send(Request request) throws IOException {
+        URI address = URI.create(root + request.path());
         if (address.getAuthority() == null || address.getAuthority().startsWith(":")) {
             throw new IOException("the address has no host: use HOST:PORT");
         }
@@ -112,16 +123,20 @@ public final class ApiClient {
             throw new IOException("invalid port " + address.getPort());
         }
         if (localTokens.isPresent()) {
-            return new LocalRequest(method, address, token.orElseThrow())
-                    .send(body.orElse(new byte[0]), localTokens.get());
+            return new LocalRequest(request, address, token.orElseThrow()).send(localTokens.get());
         }
         URLConnection opened = address.toURL().openConnection();
         if (!(opened instanceof HttpURLConnection connection)) {
             throw new IOException("'" + root + "' is not an HTTP address");
         }
-        connection.setRequestMethod(method);
+        return send(request, connection);
+    }
+
+    private Answer send(Request request, HttpURLConnection connection) throws IOException {
+        Optional<byte[]> body = request.body();
+        connection.setRequestMethod(request.method());
         connection.setConnectTimeout(CONNECT_MILLIS);
-        connection.setReadTimeout(ANSWER_MILLIS);
+        connection.setReadTimeout(request.timeoutMillis());
         connection.setInstanceFollowRedirects(false);
         token.ifPresent(shown -> connection.setRequestProperty("Authorization", "Bearer " + shown));
         if (body.isPresent()) {
@@ -139,7 +154,7 @@ public final class ApiClient {
             return new Answer(status, "");
         }
         try (in) {
-            return new Answer(status, new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            return request.read(status, in);
         }
     }
 }

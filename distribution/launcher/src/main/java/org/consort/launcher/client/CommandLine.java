@@ -11,7 +11,7 @@ import org.consort.spi.NameSuggestions;
 /** A parsed command line: the options by name, and the other words in order. After {@code --} there are no options. */
 public final class CommandLine {
 
-    private final Map<String, String> options = new TreeMap<>();
+    private final Map<String, List<String>> options = new TreeMap<>();
     private final List<String> others = new ArrayList<>();
 
     /**
@@ -37,7 +37,7 @@ public final class CommandLine {
         int equals = word.indexOf('=');
         String name = equals < 0 ? word : word.substring(0, equals);
         if (known.contains(name) && equals < 0) {
-            options.put(name, "");
+            options.put(name, List.of(""));
         } else if (known.stream().noneMatch(option -> option.startsWith(name + " "))) {
             List<String> names =
                     known.stream().map(option -> option.replaceFirst(" .*", "")).toList();
@@ -49,7 +49,8 @@ public final class CommandLine {
         } else if (equals < 0 && !rest.hasNext()) {
             throw new IllegalArgumentException(name + " requires a value");
         } else {
-            options.put(name, equals < 0 ? rest.next() : word.substring(equals + 1));
+            options.computeIfAbsent(name, first -> new ArrayList<>())
+                    .add(equals < 0 ? rest.next() : word.substring(equals + 1));
         }
     }
 
@@ -58,9 +59,14 @@ public final class CommandLine {
         return options.containsKey(option);
     }
 
-    /** The value of an option, if it was given. */
+    /** All values of an option that may be repeated. */
+    public List<String> values(String option) {
+        return List.copyOf(options.getOrDefault(option, List.of()));
+    }
+
+    /** The last value of an option, if it was given. */
     public Optional<String> value(String option) {
-        return Optional.ofNullable(options.get(option));
+        return values(option).stream().reduce((earlier, later) -> later);
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.consort.launcher.client;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -17,18 +18,19 @@ import java.util.regex.Pattern;
  * A request with a token to a node of this machine. Another user can take the node's port whenever it is free, so the owner of the connection is
  * checked before anything is sent. The JDK's clients can't do that: they repeat a failed GET on a new connection.
  */
-record LocalRequest(String method, URI address, String token) {
+record LocalRequest(Request request, URI address, String token) {
 
     private static final int HEAD_LIMIT_BYTES = 16 << 10;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
     private static final Pattern LENGTH = Pattern.compile("(?im)^Content-Length: *(\\d{1,9})$");
 
     /** Sends the request if the server belongs to root or to the owner of the token file. */
-    ApiClient.Answer send(byte[] body, Path tokens) throws IOException {
+    ApiClient.Answer send(Path tokens) throws IOException {
+        byte[] body = request.body().orElse(new byte[0]);
         URL url = URI.create(address.toASCIIString()).toURL();
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), ApiClient.CONNECT_MILLIS);
-            socket.setSoTimeout(ApiClient.ANSWER_MILLIS);
+            socket.setSoTimeout(request.timeoutMillis());
             socket.setTcpNoDelay(true);
             Optional<String> stranger = PortOwner.stranger(socket.getPort(), socket.getLocalPort(), tokens);
             if (stranger.isPresent()) {
@@ -37,7 +39,7 @@ record LocalRequest(String method, URI address, String token) {
                                 + "), so the token was not sent: stop that process, or set another 'port' in etc/org.consort.http.cfg");
             }
             // In HTTP/1.0, the response is not chunked.
-            String head = method + " " + url.getFile() + " HTTP/1.0\r\nHost: " + url.getAuthority()
+            String head = request.method() + " " + url.getFile() + " HTTP/1.0\r\nHost: " + url.getAuthority()
                     + "\r\nAuthorization: Bearer " + token
                     + "\r\nContent-Type: application/octet-stream\r\nContent-Length: " + body.length + "\r\n\r\n";
             socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
@@ -46,19 +48,23 @@ record LocalRequest(String method, URI address, String token) {
         }
     }
 
-    private static ApiClient.Answer response(InputStream in) throws IOException {
+    private ApiClient.Answer response(InputStream in) throws IOException {
         String head = head(in);
         Matcher status = STATUS.matcher(head);
         if (!status.lookingAt()) {
             throw new IOException("the response is not HTTP");
         }
         Matcher length = LENGTH.matcher(head);
-        int announced = length.find() ? Integer.parseInt(length.group(1)) : -1;
-        byte[] body = announced < 0 ? in.readAllBytes() : in.readNBytes(announced);
+        int code = Integer.parseInt(status.group(1));
+        if (!length.find()) {
+            return request.read(code, in);
+        }
+        int announced = Integer.parseInt(length.group(1));
+        byte[] body = in.readNBytes(announced);
         if (body.length < announced) {
             throw new IOException("the connection was closed in the middle of the response");
         }
-        return new ApiClient.Answer(Integer.parseInt(status.group(1)), new String(body, StandardCharsets.UTF_8));
+        return request.read(code, new ByteArrayInputStream(body));
     }
 
     private static String head(InputStream in) throws IOException {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @param request method and path; {@code {WORD}} and {@code {--option}} are replaced by the values given, and query parameters without a value are
  *     left out
  * @param shown the columns of the table: {@code name}, {@code name=place.in.answer} or {@code name=one|other}; before them, with a colon, the field
- *     of the response that has the rows; or {@code =} and the field of a text that is printed unchanged
+ *     of the response that has the rows; or {@code =} and the field of a text that is printed unchanged. Semicolons separate several tables
  * @param body of the request: an argument of the usage, whose bytes are sent, or a JSON object whose strings are arguments of the usage, with
  *     {@code #} before those that are numbers, or {@code NAME=NUMBER}; empty for none
  */

@@ -13,6 +13,11 @@ final class CommandCatalogue {
     private static final String AGREEMENT = GROUP + "/agreements/{AGREEMENT}";
     private static final String AGREED =
             "agreement=name kind value spread contributors settled frozen=frozen.value detail";
+    private static final String FEATURES = GROUP + "/features";
+    private static final String DEPLOY_OPTIONS = " [--dry-run] [--timeout SECONDS]";
+    private static final String UPLOAD_OPTIONS = " [--where CONDITION] [--repository URL]" + DEPLOY_OPTIONS;
+    private static final String DEPLOY = "progress=true&dryRun={--dry-run}&timeoutMillis={--timeout}";
+    private static final String PROBLEMS = "problems: member problem";
     private static final String PLACE = "outcome epoch=receipt.epoch index=receipt.index";
 
     static final List<Command> ALL = List.of(
@@ -115,6 +120,24 @@ final class CommandCatalogue {
                     """
                     {"shell": "LINE", "id": "--id", "directory": "--in", "timeMillis": "#--time", "cpuSeconds": "#--cpu",
                     "memoryBytes": "#--memory", "member": "--member", "after": ["--after"], "attempts": "#--attempts"}"""),
+            new Command("feature install FILE" + UPLOAD_OPTIONS, "POST " + FEATURES + "?where={--where}&" + DEPLOY, ""),
+            new Command(
+                    "feature update FILE" + UPLOAD_OPTIONS,
+                    "POST " + FEATURES + "?action=update&where={--where}&" + DEPLOY,
+                    ""),
+            new Command("feature remove FEATURE" + DEPLOY_OPTIONS, "DELETE " + FEATURES + "/{FEATURE}?" + DEPLOY, ""),
+            new Command(
+                    "feature list",
+                    "GET " + FEATURES,
+                    "features: feature=name version bundles=bundleCount where; " + PROBLEMS),
+            new Command(
+                    "feature show FEATURE",
+                    "GET " + FEATURES + "/{FEATURE}",
+                    "feature=name id where; bundles: bundle=id size=sizeBytes sha256; " + PROBLEMS + "; = document"),
+            new Command(
+                    "feature history [--last N]",
+                    "GET " + GROUP + "/deployments?last={--last}",
+                    "deployments: id time action feature submitter phase reason"),
             new Command("agree list", "GET " + GROUP + "/agreements", "agreements: " + AGREED),
             new Command("agree view AGREEMENT", "GET " + AGREEMENT, AGREED),
             new Command(

@@ -144,6 +144,9 @@ public final class RemoteCommand {
         if (command.request().contains("{GROUP}") && !bound.containsKey("GROUP")) {
             bound.put("GROUP", onlyGroup());
         }
+        if (DeploymentCommand.handles(command)) {
+            return deploy(new DeploymentCommand(line, bound));
+        }
         ApiClient.Answer answer = send(command.method(), command.path(bound), new RequestBody(bound).of(command));
         if (!answer.isGood()) {
             System.err.println("consort: " + why(answer));
@@ -152,9 +155,28 @@ public final class RemoteCommand {
         if (line.has("--json")) {
             System.out.println(answer.text());
         } else {
-            new ResponseTable(command.shown()).print(answer.text(), System.out);
+            ResponseTable.printAll(command.shown(), answer.text(), System.out);
         }
         return isDone(answer) ? OK : REFUSED;
+    }
+
+    private int deploy(DeploymentCommand deployment) throws IOException {
+        String path = deployment.path(command);
+        Optional<byte[]> body = deployment.body();
+        ApiClient.Answer answer;
+        try {
+            answer = api.follow(command.method(), path, body, deployment::receive);
+        } catch (IOException e) {
+            throw new IOException(
+                    "no answer from " + api.root() + " (" + e.getMessage()
+                            + "): if the deployment has begun, 'consort feature history' shows its result",
+                    e);
+        }
+        if (!answer.isGood()) {
+            throw new IllegalStateException(why(answer));
+        }
+        deployment.finish();
+        return OK;
     }
 
     /** Whether the request succeeded. A successful response may still report a decision against the change. */

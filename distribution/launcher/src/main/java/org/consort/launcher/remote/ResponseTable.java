@@ -28,6 +28,20 @@ final class ResponseTable {
         this.columns = names.isEmpty() ? List.of() : List.of(names.split(" +"));
     }
 
+    /** Prints the first table of a command, and the others unless they are empty. */
+    static void printAll(String shown, String answer, PrintStream out) {
+        String[] tables = shown.split("; ", -1);
+        new ResponseTable(tables[0]).print(answer, out);
+        for (int i = 1; i < tables.length; i++) {
+            ResponseTable table = new ResponseTable(tables[i]);
+            if (!text(at(JsonText.read(answer), table.whole ? table.columns.get(0) : table.rows))
+                    .isEmpty()) {
+                out.println();
+                table.print(answer, out);
+            }
+        }
+    }
+
     void print(String answer, PrintStream out) {
         Object read = JsonText.read(answer);
         if (whole) {

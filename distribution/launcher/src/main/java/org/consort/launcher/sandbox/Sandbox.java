@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -106,8 +107,9 @@ public final class Sandbox {
                 .mapToObj(number -> String.valueOf((char) ('a' + number)))
                 .map(name -> new SandboxMember(name, folder.toAbsolutePath().resolve(name)))
                 .toList();
+        Optional<SandboxSecret> secret = SandboxSecret.of(sandboxMembers.get(0));
         for (SandboxMember member : sandboxMembers) {
-            member.make(base, transport);
+            member.make(base, transport, secret);
         }
         MemberLauncher launcher = new MemberLauncher(base, sandboxMembers);
         if (!launcher.isNeeded()) {

@@ -24,7 +24,7 @@ import org.consort.launcher.client.JsonText;
 record SandboxMember(String name, Path home) {
 
     static final String GROUP = "main";
-    private static final String GROUP_FILE = "org.consort.group-" + GROUP;
+    static final String GROUP_FILE = "org.consort.group-" + GROUP;
     private static final String HTTP_FILE = "org.consort.http";
 
     EtcFolder etc() {
@@ -36,7 +36,7 @@ record SandboxMember(String name, Path home) {
     }
 
     /** Creates the folder from the distribution's configuration, if it does not exist. */
-    void make(Path base, String transport) throws IOException {
+    void make(Path base, String transport, Optional<SandboxSecret> secret) throws IOException {
         if (etc().isThere()) {
             return;
         }
@@ -51,6 +51,9 @@ record SandboxMember(String name, Path home) {
             }
         }
         etc().set("org.consort.node", Map.of("name", name));
+        if (secret.isPresent()) {
+            secret.get().giveTo(this);
+        }
         if (!transport.equals("tcp")) {
             Files.deleteIfExists(etc.resolve("org.consort.transport.tcp-main.cfg"));
             etc().set(GROUP_FILE, Map.of("transport", transport));

@@ -1,0 +1,138 @@
+package org.consort.spi.feature;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.consort.feature.Deployment;
+import org.consort.feature.Deployment.MemberResult;
+import org.consort.feature.FeatureChange;
+import org.consort.feature.Features;
+
+/**
+ * Reports a deployment to an operator, line by line. The shell and the HTTP API share it. The lines are produced on the thread that calls
+ * {@link #follow}, so a slow client never delays the group's callbacks. For one thread.
+ */
+public final class DeploymentProgress {
+
+    /** Each state includes the earlier ones, so a slow client may miss some. */
+    private static final int QUEUED_STATES = 256;
+
+    private static final String FIRST_DECISION = "resolved everywhere; starting";
+    private static final int TRANSFER_STEPS = 10;
+    private static final int KIB = 1 << 10;
+
+    /** An empty element marks the end. */
+    private final BlockingQueue<Optional<Deployment>> states = new LinkedBlockingQueue<>(QUEUED_STATES);
+
+    private final Set<String> reported = new HashSet<>();
+    private final CompletableFuture<Deployment> result;
+    private final Consumer<String> lines;
+
+    /**
+     * Submits a change.
+     *
+     * @param lines receives the progress, without control characters
+     */
+    public DeploymentProgress(Features features, FeatureChange change, Consumer<String> lines) {
+        this.lines = lines;
+        this.result = features.submit(change, state -> states.offer(Optional.of(state)));
+        var unused = result.whenComplete((last, failure) -> states.offer(Optional.empty()));
+    }
+
+    /** The future of {@link Features#submit}. */
+    public CompletableFuture<Deployment> result() {
+        return result;
+    }
+
+    /** Reports the progress for at most this time. Returns true when the {@link #result} is known and all lines have been reported. */
+    public boolean follow(Duration longest) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + longest.toNanos();
+        while (!result.isDone() || !states.isEmpty()) {
+            Optional<Deployment> next = states.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (next == null) {
+                return false;
+            }
+            next.ifPresent(this::report);
+        }
+        if (!result.isCompletedExceptionally()) {
+            report(result.join());
+        }
+        return true;
+    }
+
+    /** Describes how a deployment has ended, in one line. */
+    public static String summary(Deployment ended) {
+        String what = ended.action().name().toLowerCase(Locale.ROOT) + " " + ended.feature();
+        if (!ended.succeeded()) {
+            return printable("cannot " + what + (ended.dryRun() ? " (dry run): " : "; rolled back: ") + ended.reason());
+        }
+        if (ended.dryRun()) {
+            return "dry run: all members can " + what + "; nothing was changed";
+        }
+        return switch (ended.action()) {
+                    case INSTALL -> "installed ";
+                    case UPDATE -> "updated to ";
+                    case REMOVE -> "removed ";
+                    case RESTORE -> "restored ";
+                }
+                + ended.feature();
+    }
+
+    private void report(Deployment state) {
+        if (state.totalBytes() > 0) {
+            long step = state.transferredBytes() * TRANSFER_STEPS / state.totalBytes();
+            if (step > 0) {
+                once("transferred " + step * 100 / TRANSFER_STEPS + " % of " + (state.totalBytes() + KIB - 1) / KIB
+                        + " KiB");
+            }
+        }
+        for (MemberResult member : state.members()) {
+            // The entry with which the last member has resolved the bundles also takes the first decision.
+            boolean isFirstStart = member.step() == Deployment.Step.STARTING && !reported.contains(FIRST_DECISION);
+            report(isFirstStart ? new MemberResult(member.member(), Deployment.Step.INSTALLED, "") : member);
+        }
+        switch (state.phase()) {
+            case STARTING -> {
+                once(FIRST_DECISION);
+                state.members().forEach(this::report);
+            }
+            case COMMITTING -> once("healthy everywhere; committing");
+            case ROLLING_BACK -> once(state.dryRun() ? "cleaning up" : "rolling back");
+            default -> {}
+        }
+    }
+
+    private void report(MemberResult member) {
+        String step = switch (member.step()) {
+            case WAITING -> "waiting";
+            case INSTALLED -> "resolved";
+            case STARTING -> "starting";
+            case HEALTHY -> "healthy";
+            case FAILED -> "failed";
+            case LEFT -> "left the group";
+        };
+        if (!member.problem().isEmpty()) {
+            once("  " + member.member() + ": " + step + ": " + member.problem());
+        } else if (member.step() != Deployment.Step.WAITING) {
+            once("  " + member.member() + ": " + step);
+        }
+    }
+
+    private void once(String line) {
+        if (reported.add(line)) {
+            lines.accept(printable(line));
+        }
+    }
+
+    /** A text from another member must not control the terminal. */
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", " ");
+    }
+}

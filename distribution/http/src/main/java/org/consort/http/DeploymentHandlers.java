@@ -1,0 +1,173 @@
+package org.consort.http;
+
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.consort.feature.Deployment;
+import org.consort.feature.FeatureArchive;
+import org.consort.feature.FeatureChange;
+import org.consort.feature.FeatureError;
+import org.consort.feature.Features;
+import org.consort.spi.feature.DeploymentProgress;
+
+/**
+ * Installs, updates and removes features. A request keeps its thread and its jars until the deployment has ended. So only operators get
+ * that far, and only one for each group.
+ */
+final class DeploymentHandlers {
+
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    /** An empty line of progress keeps the client, and any proxy, from timing out. */
+    private static final int LOOKS_PER_HEARTBEAT = 10;
+
+    private static final List<String> FLAG = List.of("false", "true");
+
+    /** The groups for which a request is in progress. */
+    private final Set<String> busy = ConcurrentHashMap.newKeySet();
+
+    /** Builds the change that a request asks for, and reports any downloads. */
+    private interface ChangeSource {
+        FeatureChange change(Consumer<String> progress);
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of("POST", FeatureHandlers.FEATURES, this::upload)
+                        .query("action", "where", "dryRun", "timeoutMillis", "progress")
+                        .load(Route.Load.UPLOAD),
+                Route.of("DELETE", FeatureHandlers.FEATURE, this::remove)
+                        .query("dryRun", "timeoutMillis", "progress")
+                        .load(Route.Load.UPLOAD));
+    }
+
+    private ApiResponse upload(ApiRequest request) throws InterruptedException {
+        checkAccess(request);
+        boolean isUpdate =
+                request.choice("action", List.of("install", "update")).equals("update");
+        return respond(request, progress -> {
+            FeatureArchive archive = read(request, progress);
+            return isUpdate ? FeatureChange.update(archive) : FeatureChange.install(archive);
+        });
+    }
+
+    private ApiResponse remove(ApiRequest request) throws InterruptedException {
+        checkAccess(request);
+        return respond(request, progress -> FeatureChange.remove(request.variable("feature")));
+    }
+
+    /** A browser adds the token that its user once gave to the console. So no page may deploy, not even one of this server. */
+    private static void checkAccess(ApiRequest request) {
+        if (request.isFromPage()) {
+            throw new Problem(
+                    Problem.FORBIDDEN,
+                    "wrong-origin",
+                    "a web page is not allowed to deploy features: use 'consort feature' or another program");
+        }
+        request.wantToken("features run code as the container's user");
+    }
+
+    private static FeatureArchive read(ApiRequest request, Consumer<String> progress) {
+        try {
+            return request.featureReader().read(request.input(), progress);
+        } catch (IOException e) {
+            throw Problem.bad("wrong-feature", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ApiResponse respond(ApiRequest request, ChangeSource source) throws InterruptedException {
+        Features features = request.model(Features.class);
+        if (request.choice("progress", FLAG).equals("false")) {
+            return ApiResponse.of(deploy(request, features, source, line -> {}));
+        }
+        StreamedBody stream = response -> {
+            Lines lines = new Lines(response);
+            try {
+                lines.write(deploy(request, features, source, line -> lines.write(Map.of("progress", line))));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                lines.write(abandoned().response().content());
+            } catch (RuntimeException e) {
+                lines.write(Problem.of(e).response().content());
+            }
+        };
+        return ApiResponse.of(stream);
+    }
+
+    private Map<String, Object> deploy(
+            ApiRequest request, Features features, ChangeSource source, Consumer<String> lines)
+            throws InterruptedException {
+        String group = request.group().name();
+        if (!busy.add(group)) {
+            throw Refusals.refused(
+                    FeatureError.IN_PROGRESS.name(), "another deployment is in progress. Try again when it has ended");
+        }
+        try {
+            FeatureChange change = request.ask(() -> withOptions(source.change(lines), request));
+            request.audit("action=" + change.action() + " feature="
+                    + change.archive().map(archive -> archive.definition().id()).orElse(change.name()) + " dry-run="
+                    + change.isDryRun());
+            DeploymentProgress progress = new DeploymentProgress(features, change, lines);
+            for (int looks = 1; !progress.follow(LOOK); looks++) {
+                if (request.isAbandoned()) {
+                    throw abandoned();
+                }
+                if (looks % LOOKS_PER_HEARTBEAT == 0) {
+                    lines.accept("");
+                }
+            }
+            Deployment ended = Outcomes.done(request, progress::result).value();
+            Map<String, Object> facts = FeatureHandlers.facts(ended);
+            facts.put("summary", DeploymentProgress.summary(ended));
+            return facts;
+        } finally {
+            busy.remove(group);
+        }
+    }
+
+    private static FeatureChange withOptions(FeatureChange plain, ApiRequest request) {
+        Optional<Duration> timeout = request.query().number("timeoutMillis").map(Duration::ofMillis);
+        FeatureChange timed = timeout.map(plain::timeout).orElse(plain);
+        FeatureChange change = request.query().text("where").map(timed::where).orElse(timed);
+        return request.choice("dryRun", FLAG).equals("true") ? change.dryRun() : change;
+    }
+
+    private static Problem abandoned() {
+        return Refusals.unknown(
+                "the server is stopping, or the client has disconnected. 'consort feature history' shows the result");
+    }
+
+    /** A response with one JSON object on each line. A deployment continues if its client disconnects, so writing never fails. */
+    private static final class Lines {
+
+        private final OutputStream out;
+        private boolean disconnected;
+
+        Lines(HttpServletResponse response) throws IOException {
+            response.setContentType("application/x-ndjson");
+            response.setHeader("Cache-Control", "no-store");
+            response.setHeader("X-Content-Type-Options", "nosniff");
+            this.out = response.getOutputStream();
+        }
+
+        void write(Object content) {
+            if (disconnected) {
+                return;
+            }
+            try {
+                out.write(Json.write(content));
+                out.write('\n');
+                out.flush();
+            } catch (IOException e) {
+                disconnected = true;
+            }
+        }
+    }
+}
