@@ -12,7 +12,7 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.Suspicions;
+import org.consort.host.peers.SuspectList;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
@@ -29,12 +29,12 @@ public final class ProtocolDriver implements MembershipListener {
     private final MemberContext context;
     private final Epochs epochs;
     private final Peers peers;
-    private final Suspicions suspicions;
+    private final SuspectList suspicions;
     private final SubmissionQueue submissions;
     private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
 
     public ProtocolDriver(
-            MemberContext context, Epochs epochs, Peers peers, Suspicions suspicions, SubmissionQueue submissions) {
+            MemberContext context, Epochs epochs, Peers peers, SuspectList suspicions, SubmissionQueue submissions) {
         this.context = context;
         this.epochs = epochs;
         this.peers = peers;

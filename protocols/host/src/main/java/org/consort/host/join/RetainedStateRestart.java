@@ -15,7 +15,7 @@ import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.discovery.GroupSearch;
 import org.consort.host.log.GroupSnapshot;
-import org.consort.host.log.StateMachines;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.MemberModels;
 import org.consort.host.recovery.TransportRedirect;
@@ -70,7 +70,7 @@ final class RetainedStateRestart {
 
         context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");
         models.renew();
-        StateMachines machines = state.machines();
+        StateMachineLookup machines = state.machines();
 
         context.executors().transfer().execute(() -> {
             try {

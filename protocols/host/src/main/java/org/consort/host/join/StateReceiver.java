@@ -13,7 +13,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.epochs.EarlyFrames;
 import org.consort.host.epochs.FrameOrigin;
 import org.consort.host.log.GroupSnapshot;
-import org.consort.host.log.StateMachines;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
 import org.consort.host.peers.FrameSender;
@@ -171,11 +171,11 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     public void snapshotComplete(Spool spool) {
         restoring = true;
         context.explain("restoring the group's state, received from " + sponsor);
-        StateMachines machines = state.machines();
+        StateMachineLookup machines = state.machines();
         context.executors().transfer().execute(() -> restore(spool, machines));
     }
 
-    private void restore(Spool spool, StateMachines machines) {
+    private void restore(Spool spool, StateMachineLookup machines) {
         try {
             GroupSnapshot.Head restored = GroupSnapshot.restore(spool, machines);
             context.execute(() -> restored(restored));

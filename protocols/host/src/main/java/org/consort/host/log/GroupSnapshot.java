@@ -80,9 +80,9 @@ public final class GroupSnapshot {
     }
 
     /** Takes the state as it is now. Group's thread. */
-    public static GroupSnapshot take(Head head, StateMachines models) {
+    public static GroupSnapshot take(Head head, StateMachineLookup models) {
         GroupSnapshot snapshot = new GroupSnapshot(head);
-        for (StateMachines.Model model : models.all()) {
+        for (StateMachineLookup.Model model : models.all()) {
             snapshot.models.add(new Part(model.name(), model.snapshot()));
         }
         return snapshot;
@@ -155,7 +155,7 @@ public final class GroupSnapshot {
      *
      * @throws IOException if the snapshot is malformed
      */
-    public static Head restore(Spool spool, StateMachines models) throws IOException {
+    public static Head restore(Spool spool, StateMachineLookup models) throws IOException {
         try (InputStream in = new BufferedInputStream(spool.open(), 1 << 16)) {
             return restore(in, models);
         }
@@ -186,7 +186,7 @@ public final class GroupSnapshot {
     }
 
     /** Restores the models from any stream. */
-    public static Head restore(InputStream in, StateMachines models) throws IOException {
+    public static Head restore(InputStream in, StateMachineLookup models) throws IOException {
         try {
             InputStream headPart = StreamFraming.from(in);
             byte[] bytes = headPart.readNBytes(HEAD_LIMIT_BYTES);
@@ -194,7 +194,7 @@ public final class GroupSnapshot {
             List<String> names = new ArrayList<>();
             Head head = readHead(ByteReader.of(bytes), in, names);
             for (String name : names) {
-                StateMachines.Model model = models.all().stream()
+                StateMachineLookup.Model model = models.all().stream()
                         .filter(candidate -> candidate.name().equals(name))
                         .findFirst()
                         .orElseThrow(() ->

@@ -50,7 +50,7 @@ public final class LogApplier {
     private final SubmissionIds submissionIds = new SubmissionIds();
     private final Lineage lineage = new Lineage();
 
-    private volatile StateMachines models = new StateMachines(List.of());
+    private volatile StateMachineLookup models = new StateMachineLookup(List.of());
     private Optional<View> view = Optional.empty();
     private long lastIndex;
     private int done;
@@ -69,12 +69,12 @@ public final class LogApplier {
         }
     }
 
-    public StateMachines models() {
+    public StateMachineLookup models() {
         return models;
     }
 
     /** Starts again with other machines, before a state is restored into them. */
-    public void replaceModels(Supplier<StateMachines> with) {
+    public void replaceModels(Supplier<StateMachineLookup> with) {
         models.stop();
         models = with.get();
     }
@@ -276,7 +276,7 @@ public final class LogApplier {
     }
 
     private void dispatch(Delivery level, int target, LogEntry shown, DeliveryTask delivery) {
-        StateMachines.Model model = models.at(target);
+        StateMachineLookup.Model model = models.at(target);
         if (model == null) {
             counters.add(Count.ENTRIES_UNKNOWN_TARGET);
             return;

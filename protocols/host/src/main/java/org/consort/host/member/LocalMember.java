@@ -50,7 +50,7 @@ import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.Suspicions;
+import org.consort.host.peers.SuspectList;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.recovery.TransportRedirect;
@@ -128,7 +128,7 @@ public final class LocalMember {
     private final Peers peers;
     private final NetworkPaths paths;
     private final FrameSender sender;
-    private final Suspicions suspicions;
+    private final SuspectList suspicions;
     private final LogApplier applier;
     private final LogStorage storage;
     private final DivergenceLog divergence;
@@ -186,7 +186,7 @@ public final class LocalMember {
         peers = new Peers(path, context.self(), timing.suspicionNanos(), detector);
         paths = new NetworkPaths(context, peers, upcalls, path);
         sender = new FrameSender(peers, timing.suspicionNanos());
-        suspicions = new Suspicions(context, peers, sender, detector);
+        suspicions = new SuspectList(context, peers, sender, detector);
 
         // The log, and the protocols that order it.
         applier = new LogApplier(context.self(), submissions, host, upcalls);

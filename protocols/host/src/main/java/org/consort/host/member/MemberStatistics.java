@@ -17,7 +17,7 @@ import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.Suspicions;
+import org.consort.host.peers.SuspectList;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.MemberReport;
@@ -42,7 +42,7 @@ final class MemberStatistics implements MembershipListener {
     private final GroupState state;
     private final Peers peers;
     private final FrameSender sender;
-    private final Suspicions suspicions;
+    private final SuspectList suspicions;
     private final FailureDetector detector;
     private final Epochs epochs;
     private final Map<MemberId, Heard> heard = new HashMap<>();
@@ -66,7 +66,7 @@ final class MemberStatistics implements MembershipListener {
             GroupState state,
             Peers peers,
             FrameSender sender,
-            Suspicions suspicions,
+            SuspectList suspicions,
             FailureDetector detector,
             Epochs epochs) {
         this.context = context;

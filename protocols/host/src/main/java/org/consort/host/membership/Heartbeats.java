@@ -8,7 +8,7 @@ import org.consort.host.log.Lineage;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.Suspicions;
+import org.consort.host.peers.SuspectList;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.wire.FrameKind;
@@ -24,7 +24,7 @@ public final class Heartbeats implements MembershipListener {
     private final GroupState state;
     private final Peers peers;
     private final FrameSender sender;
-    private final Suspicions suspicions;
+    private final SuspectList suspicions;
     private final LogStorage storage;
     private final long intervalNanos;
 
@@ -33,7 +33,7 @@ public final class Heartbeats implements MembershipListener {
             GroupState state,
             Peers peers,
             FrameSender sender,
-            Suspicions suspicions,
+            SuspectList suspicions,
             LogStorage storage) {
         this.context = context;
         this.state = state;

@@ -22,7 +22,7 @@ import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.Suspicions;
+import org.consort.host.peers.SuspectList;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
@@ -51,7 +51,7 @@ public final class PartitionMerge implements MembershipListener {
     private final FrameSender sender;
     private final NetworkPaths paths;
     private final Heartbeats heartbeats;
-    private final Suspicions suspicions;
+    private final SuspectList suspicions;
     private final GroupSearch search;
     private final long suspicionNanos;
     private final Map<Long, Long> promises = new HashMap<>();
@@ -72,7 +72,7 @@ public final class PartitionMerge implements MembershipListener {
             FrameSender sender,
             NetworkPaths paths,
             Heartbeats heartbeats,
-            Suspicions suspicions,
+            SuspectList suspicions,
             GroupSearch search) {
         this.context = context;
         this.state = state;

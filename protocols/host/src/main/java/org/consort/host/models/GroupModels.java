@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.consort.Group;
-import org.consort.host.log.StateMachines;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
@@ -84,14 +84,14 @@ public final class GroupModels {
     }
 
     /** Creates the state machines of one incarnation, in the state before any entry, with a stand-in for each missing model. Group's thread. */
-    public StateMachines machines(BiFunction<Integer, Integer, StateMachineContext> contexts) {
-        List<StateMachines.Model> machines = new ArrayList<>();
+    public StateMachineLookup machines(BiFunction<Integer, Integer, StateMachineContext> contexts) {
+        List<StateMachineLookup.Model> machines = new ArrayList<>();
         for (ModelSlot slot : slots) {
             StateMachineContext context = contexts.apply(slot.number(), slot.target());
             StateMachine machine =
                     slot.model().map(model -> model.machine(context)).orElseGet(() -> new ModelStandIn(() -> {}));
-            machines.add(new StateMachines.Model(slot.name(), slot.target(), machine));
+            machines.add(new StateMachineLookup.Model(slot.name(), slot.target(), machine));
         }
-        return new StateMachines(machines);
+        return new StateMachineLookup(machines);
     }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import org.consort.host.network.ReplaceableTransport;
+import org.consort.host.network.UpdatableTransport;
 import org.consort.host.security.GroupSecurity;
 import org.consort.host.security.SecurityLevel;
 import org.consort.spi.WireVersion;
@@ -27,7 +27,7 @@ public final class GroupModules {
     private final GroupSecurity security;
     private final Map<String, WireVersion> seen = new ConcurrentHashMap<>();
     private final Set<String> givenUp = ConcurrentHashMap.newKeySet();
-    private final Map<String, ReplaceableTransport> transports = new TreeMap<>();
+    private final Map<String, UpdatableTransport> transports = new TreeMap<>();
     private List<ModelFactory> abstractions;
 
     public GroupModules(ModuleRegistry registry, List<ModelFactory> abstractions, GroupSecurity security) {
@@ -44,7 +44,7 @@ public final class GroupModules {
      *     node can't provide the level
      * @throws java.io.UncheckedIOException if it cannot open
      */
-    public ReplaceableTransport transport(String path) {
+    public UpdatableTransport transport(String path) {
         String name = SecurityLevel.transport(path);
         Transport transport =
                 registry.hasTransport(name) || !hasReplaceable(path) ? registry.transport(name) : replaceable(path);
@@ -55,15 +55,15 @@ public final class GroupModules {
         return replaceable(path, transport);
     }
 
-    private synchronized ReplaceableTransport replaceable(String path, Transport transport) {
-        return transports.computeIfAbsent(path, unknown -> new ReplaceableTransport(transport, security, path));
+    private synchronized UpdatableTransport replaceable(String path, Transport transport) {
+        return transports.computeIfAbsent(path, unknown -> new UpdatableTransport(transport, security, path));
     }
 
     private synchronized boolean hasReplaceable(String name) {
         return transports.containsKey(name);
     }
 
-    private synchronized ReplaceableTransport replaceable(String name) {
+    private synchronized UpdatableTransport replaceable(String name) {
         return Objects.requireNonNull(transports.get(name));
     }
 
@@ -85,14 +85,14 @@ public final class GroupModules {
     }
 
     /** The replaceable transports that this transport is behind now: one for each security level at which the group has used it. */
-    public synchronized List<ReplaceableTransport> transportsOf(Transport transport) {
+    public synchronized List<UpdatableTransport> transportsOf(Transport transport) {
         return transports.values().stream()
                 .filter(replaceableTransport -> replaceableTransport.isOf(transport))
                 .toList();
     }
 
     /** The replaceable transports that wait for another version and can continue with this one. */
-    public synchronized List<ReplaceableTransport> transportsFor(Transport next) {
+    public synchronized List<UpdatableTransport> transportsFor(Transport next) {
         Map<String, Transport> present = registry.openTransports();
         return transports.entrySet().stream()
                 .filter(each -> each.getValue().isAway() && present.get(SecurityLevel.transport(each.getKey())) == next)

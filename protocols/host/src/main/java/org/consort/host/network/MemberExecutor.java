@@ -34,7 +34,7 @@ public final class MemberExecutor {
     }
 
     private void follow(GroupThread on) {
-        if (on instanceof ReplaceableChannel channel) {
+        if (on instanceof UpdatableChannel channel) {
             channel.resumes(this);
         }
     }
@@ -48,8 +48,8 @@ public final class MemberExecutor {
     }
 
     /** The thread as a channel, if its transport can be replaced. */
-    public Optional<ReplaceableChannel> channel() {
-        return thread instanceof ReplaceableChannel channel ? Optional.of(channel) : Optional.empty();
+    public Optional<UpdatableChannel> channel() {
+        return thread instanceof UpdatableChannel channel ? Optional.of(channel) : Optional.empty();
     }
 
     /** True if the member is on this thread now. */

@@ -2,7 +2,7 @@
  * Tracks the nodes that a member is connected to, sends frames to them, and detects their failures.
  *
  * <p>Read {@link org.consort.host.peers.Peers} first. {@link org.consort.host.peers.FailureDetector} and
- * {@link org.consort.host.peers.Suspicions} decide which members are suspected.
+ * {@link org.consort.host.peers.SuspectList} decide which members are suspected.
  */
 @NullMarked
 package org.consort.host.peers;

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.log.GroupSnapshot;
-import org.consort.host.log.StateMachines;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.CorruptLogException;
@@ -77,7 +77,7 @@ final class LogReader {
                 present.head().epoch(),
                 present.head().lastIndex(),
                 present.files().bytes());
-        StateMachines models = state.machines();
+        StateMachineLookup models = state.machines();
         context.executors().transfer().execute(() -> {
             try {
                 SnapshotFile.read(

@@ -19,7 +19,7 @@ import org.consort.host.epochs.StackVote;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.Lineage;
 import org.consort.host.log.LogApplier;
-import org.consort.host.log.StateMachines;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.MissingProtocol;
 import org.consort.host.network.NetworkPath;
@@ -106,7 +106,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return applier.lineage();
     }
 
-    public StateMachines machines() {
+    public StateMachineLookup machines() {
         return applier.models();
     }
 

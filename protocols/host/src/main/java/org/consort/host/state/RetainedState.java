@@ -11,7 +11,7 @@ import org.consort.View;
 import org.consort.host.context.GroupContext;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.Lineage;
-import org.consort.host.log.StateMachines;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.storage.DivergenceLog;
 import org.consort.host.transfer.Spool;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +119,7 @@ public final class RetainedState {
     }
 
     /** Restores the models. Transfer executor. */
-    public GroupSnapshot.Head restore(StateMachines models) throws IOException {
+    public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
         Spool from = spool;
         if (from == null) {
             throw new IOException("it is gone");

@@ -19,8 +19,8 @@ import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.GroupModels;
 import org.consort.host.models.ModelSlot;
-import org.consort.host.network.ReplaceableChannel;
-import org.consort.host.network.ReplaceableTransport;
+import org.consort.host.network.UpdatableChannel;
+import org.consort.host.network.UpdatableTransport;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.model.ModelFactory;
@@ -252,8 +252,8 @@ public final class BundleUpdates {
      * ran on before.
      */
     private CompletableFuture<Boolean> transportRemoving(Transport transport) {
-        List<ReplaceableTransport> transports = host.modules().transportsOf(transport);
-        List<ReplaceableTransport> needed =
+        List<UpdatableTransport> transports = host.modules().transportsOf(transport);
+        List<UpdatableTransport> needed =
                 transports.stream().filter(this::isNeeded).toList();
         if (!needed.isEmpty() && host.settings().replaceNanos() == 0) {
             return CompletableFuture.completedFuture(false);
@@ -265,14 +265,14 @@ public final class BundleUpdates {
         return CompletableFuture.allOf(aside).thenCombine(leave(needed), (done, may) -> may);
     }
 
-    private CompletableFuture<Boolean> leave(List<ReplaceableTransport> needed) {
+    private CompletableFuture<Boolean> leave(List<UpdatableTransport> needed) {
         if (needed.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
-        needed.forEach(ReplaceableTransport::leave);
+        needed.forEach(UpdatableTransport::leave);
         startTimeout(TRANSPORT);
         CompletableFuture<Boolean> gone = new CompletableFuture<>();
-        List<ReplaceableChannel> channels = needed.stream()
+        List<UpdatableChannel> channels = needed.stream()
                 .flatMap(transport -> transport.channel().stream())
                 .toList();
         if (channels.isEmpty()
@@ -288,7 +288,7 @@ public final class BundleUpdates {
     }
 
     /** Whether the group runs on a transport, or its member still runs on that transport's thread. */
-    private boolean isNeeded(ReplaceableTransport transport) {
+    private boolean isNeeded(UpdatableTransport transport) {
         boolean isInUse = transport
                 .channel()
                 .filter(channel -> running.get()
@@ -299,20 +299,20 @@ public final class BundleUpdates {
     }
 
     /** Removes a transport on which other nodes may only look for the group. Its links break, and are restored with the next version. */
-    private static CompletableFuture<Void> suspendUnused(ReplaceableTransport transport) {
+    private static CompletableFuture<Void> suspendUnused(UpdatableTransport transport) {
         transport.leave();
         return transport
                 .channel()
-                .map(ReplaceableChannel::freezeSoon)
+                .map(UpdatableChannel::freezeSoon)
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     private CompletableFuture<Boolean> transportAdded(Transport transport) {
-        List<ReplaceableTransport> transports = host.modules().transportsFor(transport);
+        List<UpdatableTransport> transports = host.modules().transportsFor(transport);
         if (transports.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
-        ReplaceableTransport any = transports.get(0);
+        UpdatableTransport any = transports.get(0);
         if (!any.suits(transport)) {
             LOG.warn(
                     "CONSORT-H608 group={} transport={} has a new address, {} instead of {}: this node leaves"
@@ -391,7 +391,7 @@ public final class BundleUpdates {
                     .context()
                     .executor()
                     .channel()
-                    .filter(ReplaceableChannel::seize)
+                    .filter(UpdatableChannel::seize)
                     .isPresent()) {
                 member.get().context().finish(End.RENEWED, why);
             }

@@ -11,11 +11,11 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.membership.Membership;
-import org.consort.host.network.ReplaceableChannel;
+import org.consort.host.network.UpdatableChannel;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.Suspicions;
+import org.consort.host.peers.SuspectList;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.ByteReader;
@@ -38,10 +38,10 @@ public final class TransportBundleUpdate {
     private final Membership membership;
     private final Peers peers;
     private final FrameSender sender;
-    private final Suspicions suspicions;
+    private final SuspectList suspicions;
     private final Set<MemberId> acknowledgedBy = new HashSet<>();
     private Optional<CompletableFuture<Boolean>> removal = Optional.empty();
-    private List<ReplaceableChannel> channels = List.of();
+    private List<UpdatableChannel> channels = List.of();
     private boolean wasAway;
     private long token;
 
@@ -51,7 +51,7 @@ public final class TransportBundleUpdate {
             Membership membership,
             Peers peers,
             FrameSender sender,
-            Suspicions suspicions) {
+            SuspectList suspicions) {
         this.context = context;
         this.state = state;
         this.membership = membership;
@@ -66,7 +66,7 @@ public final class TransportBundleUpdate {
      * @param over the channels that the group runs on, or this member runs on
      * @param gone completes with true when nothing of this member uses it any more
      */
-    void removing(List<ReplaceableChannel> over, CompletableFuture<Boolean> gone) {
+    void removing(List<UpdatableChannel> over, CompletableFuture<Boolean> gone) {
         if (context.phase() != Phase.MEMBER) {
             context.finish(End.RENEWED, "its transport is being replaced");
             return;
@@ -135,10 +135,10 @@ public final class TransportBundleUpdate {
         context.status().state(Group.State.BLOCKED, "the transport is being replaced at this node");
         CompletableFuture<?>[] elsewhere = channels.stream()
                 .filter(channel -> !context.executor().isOn(channel))
-                .map(ReplaceableChannel::freezeSoon)
+                .map(UpdatableChannel::freezeSoon)
                 .toArray(CompletableFuture[]::new);
         // Last: from then on, nothing of this member runs.
-        channels.stream().filter(context.executor()::isOn).forEach(ReplaceableChannel::freeze);
+        channels.stream().filter(context.executor()::isOn).forEach(UpdatableChannel::freeze);
         var unused = CompletableFuture.allOf(elsewhere).thenRun(() -> gone.complete(true));
     }
 

@@ -26,7 +26,7 @@ class MemberExecutorTest {
     private final List<String> done = new ArrayList<>();
     private final ManualChannel first = new ManualChannel();
     private final ManualChannel second = new ManualChannel();
-    private final ReplaceableChannel channel = new ReplaceableChannel(
+    private final UpdatableChannel channel = new UpdatableChannel(
             new ChannelRequest("orders", new MemberId("a", 1), 1024, 1000), new ChannelHandler() {}, closed -> {});
 
     private Runnable task(String name) {

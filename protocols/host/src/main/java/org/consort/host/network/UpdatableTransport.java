@@ -8,16 +8,16 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 
 /** The transport of one group: stays the same while the bundle behind it is updated. Any thread. */
-public final class ReplaceableTransport implements Transport {
+public final class UpdatableTransport implements Transport {
 
     private final String type;
     private final String address;
     private final GroupSecurity security;
     private final String path;
     private Optional<Transport> present;
-    private Optional<ReplaceableChannel> open = Optional.empty();
+    private Optional<UpdatableChannel> open = Optional.empty();
 
-    public ReplaceableTransport(Transport transport, GroupSecurity security, String path) {
+    public UpdatableTransport(Transport transport, GroupSecurity security, String path) {
         this.security = security;
         this.path = path;
         this.type = transport.type();
@@ -54,13 +54,13 @@ public final class ReplaceableTransport implements Transport {
         if (present.isEmpty()) {
             throw new IllegalStateException("transport '" + type + "' is being replaced");
         }
-        ReplaceableChannel channel = new ReplaceableChannel(request, handler, this::closed);
+        UpdatableChannel channel = new UpdatableChannel(request, handler, this::closed);
         security.over(present.get(), path).open(request, channel);
         open = Optional.of(channel);
         return channel;
     }
 
-    private synchronized void closed(ReplaceableChannel channel) {
+    private synchronized void closed(UpdatableChannel channel) {
         open = open.filter(one -> one != channel);
     }
 
@@ -78,7 +78,7 @@ public final class ReplaceableTransport implements Transport {
     }
 
     /** The channel that is open now. */
-    public synchronized Optional<ReplaceableChannel> channel() {
+    public synchronized Optional<UpdatableChannel> channel() {
         return open;
     }
 

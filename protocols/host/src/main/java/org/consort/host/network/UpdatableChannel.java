@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It has no task queue. Tasks wait in a {@link MemberExecutor}, which uses {@link #execute} only to schedule its next turn.
  */
-public final class ReplaceableChannel extends ForwardingChannelHandler implements Channel, GroupThread {
+public final class UpdatableChannel extends ForwardingChannelHandler implements Channel, GroupThread {
 
     private final ChannelRequest request;
-    private final Consumer<ReplaceableChannel> whenClosed;
+    private final Consumer<UpdatableChannel> whenClosed;
     private final Set<MemberExecutor> executors = new CopyOnWriteArraySet<>();
     private final Map<MemberId, String> wanted = new LinkedHashMap<>();
     private final Set<MemberId> outbound = new LinkedHashSet<>();
@@ -44,7 +44,7 @@ public final class ReplaceableChannel extends ForwardingChannelHandler implement
     private volatile long lastNanos = Long.MIN_VALUE;
     private volatile long leadNanos;
 
-    ReplaceableChannel(ChannelRequest request, ChannelHandler handler, Consumer<ReplaceableChannel> whenClosed) {
+    UpdatableChannel(ChannelRequest request, ChannelHandler handler, Consumer<UpdatableChannel> whenClosed) {
         super(handler);
         this.request = request;
         this.whenClosed = whenClosed;

@@ -10,7 +10,7 @@ import org.consort.spi.protocol.Tally;
 import org.jspecify.annotations.Nullable;
 
 /** The models' state machines of one incarnation, found by the target hash that entries carry. One machine can replace another. Group's thread. */
-public final class StateMachines {
+public final class StateMachineLookup {
 
     /** One model. */
     public record Model(String name, int target, StateMachine machine) {
@@ -32,7 +32,7 @@ public final class StateMachines {
     private final int[] targets;
     private final Model[] byTarget;
 
-    public StateMachines(List<Model> all) {
+    public StateMachineLookup(List<Model> all) {
         this.byTarget = all.toArray(new Model[0]);
         this.targets = all.stream().mapToInt(Model::target).toArray();
     }

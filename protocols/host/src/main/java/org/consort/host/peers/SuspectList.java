@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
  * work. A member reports only what it has seen itself: otherwise two members would keep each other's suspicion alive forever. Group's
  * thread.
  */
-public final class Suspicions {
+public final class SuspectList {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Suspicions.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SuspectList.class);
     private static final int NOTICE_LIMIT = 1 << 10;
 
     private final MemberContext context;
@@ -35,7 +35,7 @@ public final class Suspicions {
     private boolean noticed;
     private long nextNoticeNanos;
 
-    public Suspicions(MemberContext context, Peers peers, FrameSender sender, FailureDetector detector) {
+    public SuspectList(MemberContext context, Peers peers, FrameSender sender, FailureDetector detector) {
         this.context = context;
         this.peers = peers;
         this.sender = sender;
