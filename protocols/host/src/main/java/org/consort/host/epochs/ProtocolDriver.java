@@ -10,9 +10,9 @@ import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.ProtocolStandIn;
+import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.SuspectList;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
@@ -29,16 +29,16 @@ public final class ProtocolDriver implements MembershipListener {
     private final MemberContext context;
     private final Epochs epochs;
     private final Peers peers;
-    private final SuspectList suspicions;
+    private final FailureDetector detector;
     private final SubmissionQueue submissions;
     private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
 
     public ProtocolDriver(
-            MemberContext context, Epochs epochs, Peers peers, SuspectList suspicions, SubmissionQueue submissions) {
+            MemberContext context, Epochs epochs, Peers peers, FailureDetector detector, SubmissionQueue submissions) {
         this.context = context;
         this.epochs = epochs;
         this.peers = peers;
-        this.suspicions = suspicions;
+        this.detector = detector;
         this.submissions = submissions;
     }
 
@@ -121,7 +121,7 @@ public final class ProtocolDriver implements MembershipListener {
             peer.reportedUp = peer.outUp;
             epochs.link(peer.id, peer.path, peer.outUp, now);
         }
-        boolean suspect = suspicions.suspects(peer, now);
+        boolean suspect = detector.suspects(peer, now);
         if (suspect != peer.reportedSuspect && peer.member) {
             peer.reportedSuspect = suspect;
             epochs.suspect(peer.id, suspect, now);

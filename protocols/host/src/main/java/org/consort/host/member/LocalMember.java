@@ -50,7 +50,7 @@ import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.SuspectList;
+import org.consort.host.peers.SilenceDetector;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.recovery.TransportRedirect;
@@ -124,11 +124,11 @@ public final class LocalMember {
     private final Owner owner;
     private final MemberContext context;
     private final SubmissionQueue submissions;
-    private final FailureDetector detector;
+    private final SilenceDetector silence;
     private final Peers peers;
     private final NetworkPaths paths;
     private final FrameSender sender;
-    private final SuspectList suspicions;
+    private final FailureDetector detector;
     private final LogApplier applier;
     private final LogStorage storage;
     private final DivergenceLog divergence;
@@ -182,11 +182,11 @@ public final class LocalMember {
                 "this node is not in the group yet",
                 context.executor()::wake,
                 host.executors().callbacks().waitCheck());
-        detector = new FailureDetector(timing.suspicionNanos(), tickNanos, context.now(), this::suspicionChanged);
-        peers = new Peers(path, context.self(), timing.suspicionNanos(), detector);
+        silence = new SilenceDetector(timing.suspicionNanos(), tickNanos, context.now(), this::suspicionChanged);
+        peers = new Peers(path, context.self(), timing.suspicionNanos(), silence);
         paths = new NetworkPaths(context, peers, upcalls, path);
         sender = new FrameSender(peers, timing.suspicionNanos());
-        suspicions = new SuspectList(context, peers, sender, detector);
+        detector = new FailureDetector(context, peers, sender, silence);
 
         // The log, and the protocols that order it.
         applier = new LogApplier(context.self(), submissions, host, upcalls);
@@ -196,7 +196,7 @@ public final class LocalMember {
                 host.environment().dataDirectory(),
                 host.executors().records());
         epochs = new Epochs(context.self(), upcalls);
-        driver = new ProtocolDriver(context, epochs, peers, suspicions, submissions);
+        driver = new ProtocolDriver(context, epochs, peers, detector, submissions);
         state = new GroupState(
                 context,
                 applier,
@@ -217,7 +217,7 @@ public final class LocalMember {
         // The membership, and the ways into it.
         search = new GroupSearch(context, peers, paths, owner.seeds(), learned);
         membership = new Membership(context, state, applier, epochs, driver, peers, submissions);
-        heartbeats = new Heartbeats(context, state, peers, sender, suspicions, storage);
+        heartbeats = new Heartbeats(context, state, peers, sender, detector, storage);
         crashReports = new CrashReports(context, state, peers, sender, epochs, search, storage);
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
         recovery = new GroupRecovery(context, state, membership, models, storage, peers, sender, search, redirect);
@@ -227,12 +227,12 @@ public final class LocalMember {
         admission = new AdmissionPolicy(context, state, models, peers, epochs);
         sponsor =
                 new Sponsor(context, state, peers, sender, admission, joiner, recovery, crashReports, remainingCopies);
-        merge = new PartitionMerge(context, state, peers, sender, paths, heartbeats, suspicions, search);
+        merge = new PartitionMerge(context, state, peers, sender, paths, heartbeats, detector, search);
         divergenceRecorder = new DivergenceRecorder(context, state, peers, divergence);
 
         // Changes of the stack and of its bundles.
         stackChange = new StackChange(
-                context, state, membership, epochs, paths, submissions, orderingWatchdog, pauses, detector);
+                context, state, membership, epochs, paths, submissions, orderingWatchdog, pauses, silence);
         forcedChange = new ForcedStackChange(
                 context,
                 state,
@@ -245,14 +245,14 @@ public final class LocalMember {
                 orderingWatchdog,
                 remainingCopies);
         modelUpdates = new ModelBundleUpdates(context, state, models, submissions);
-        transportUpdate = new TransportBundleUpdate(context, state, membership, peers, sender, suspicions);
+        transportUpdate = new TransportBundleUpdate(context, state, membership, peers, sender, detector);
         protocolUpdate = new ProtocolBundleUpdate(context, state, membership, epochs, stackChange, transportUpdate);
         cleanup = new EpochCleanup(context, epochs, peers, paths, storage, recovery, protocolUpdate);
 
         // Leaving, reporting, and what drives all of the above.
         leave = new GracefulLeave(context, state, submissions);
         ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
-        statistics = new MemberStatistics(context, state, peers, sender, suspicions, detector, epochs);
+        statistics = new MemberStatistics(context, state, peers, sender, detector, silence, epochs);
         reporter = new StatusReporter(
                 context, state, storage, orderingWatchdog, merge, sponsor, crashReports, remainingCopies);
         links = new LinkEvents(context, peers, sender, epochs, joiner, sponsor, merge, transportUpdate);
@@ -296,8 +296,8 @@ public final class LocalMember {
 
     private void routeMemberFrames() {
         frames.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));
-        frames.fromPeer(FrameKind.SUSPECT, suspicions::notice);
-        frames.fromPeer(FrameKind.PAUSE, (from, in, now) -> suspicions.pauseAnnounced(from, in.getLong(), now));
+        frames.fromPeer(FrameKind.SUSPECT, detector::notice);
+        frames.fromPeer(FrameKind.PAUSE, (from, in, now) -> detector.pauseAnnounced(from, in.getLong(), now));
         frames.fromPeer(FrameKind.AWAY, transportUpdate::announced);
         frames.fromPeer(FrameKind.AWAY_HEARD, (from, in, now) -> transportUpdate.acknowledged(from.id, in.getLong()));
         frames.fromPeer(FrameKind.SLOW, (from, in, now) -> backpressure.notice(from, in.getByte() != 0, now));
@@ -544,7 +544,7 @@ public final class LocalMember {
         @Override
         public void tick(long now) {
 
-            detector.tick(now);
+            silence.tick(now);
             sender.tick(now);
             storage.tick(now);
             recovery.tick(now, joiner.receiver().map(StateReceiver::readySinceNanos));
@@ -556,7 +556,7 @@ public final class LocalMember {
             }
             if (context.phase() == Phase.MEMBER) {
                 crashReports.renew(now);
-                suspicions.tick(now);
+                detector.tick(now);
                 sponsor.tick(now);
                 merge.tick(now);
                 votes.tick();
@@ -586,7 +586,7 @@ public final class LocalMember {
     // ---- calls from lower parts to higher ones
 
     private void suspicionChanged(MemberId member, boolean suspected, String why) {
-        suspicions.changed(member, suspected, why);
+        detector.changed(member, suspected, why);
     }
 
     private void snapshotStored() {
@@ -679,7 +679,7 @@ public final class LocalMember {
 
         @Override
         public void complain(MemberId peer, String why) {
-            suspicions.complain(peer, why, context.now());
+            detector.complain(peer, why, context.now());
         }
 
         @Override

@@ -17,7 +17,7 @@ import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.SuspectList;
+import org.consort.host.peers.SilenceDetector;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.MemberReport;
@@ -42,8 +42,8 @@ final class MemberStatistics implements MembershipListener {
     private final GroupState state;
     private final Peers peers;
     private final FrameSender sender;
-    private final SuspectList suspicions;
     private final FailureDetector detector;
+    private final SilenceDetector silence;
     private final Epochs epochs;
     private final Map<MemberId, Heard> heard = new HashMap<>();
     private final Map<MemberId, String> gone = new LinkedHashMap<>();
@@ -66,15 +66,15 @@ final class MemberStatistics implements MembershipListener {
             GroupState state,
             Peers peers,
             FrameSender sender,
-            SuspectList suspicions,
             FailureDetector detector,
+            SilenceDetector silence,
             Epochs epochs) {
         this.context = context;
         this.state = state;
         this.peers = peers;
         this.sender = sender;
-        this.suspicions = suspicions;
         this.detector = detector;
+        this.silence = silence;
         this.epochs = epochs;
     }
 
@@ -82,7 +82,7 @@ final class MemberStatistics implements MembershipListener {
     void tick(long now) {
         if (now >= nextStatisticsNanos) {
             nextStatisticsNanos = now + STATISTICS_NANOS;
-            context.counters().set(Count.PAUSES_OWN, detector.ownPauses());
+            context.counters().set(Count.PAUSES_OWN, silence.ownPauses());
             epochs.protocol().ifPresent(p -> {
                 Map<String, String> ofProtocol = p.statistics();
                 context.status().statistics(ofProtocol);
@@ -197,7 +197,7 @@ final class MemberStatistics implements MembershipListener {
     private void put(Map<String, String> all, Peer peer, @Nullable Heard last, long ahead) {
         all.put(name(peer.id, "link.to"), peer.outUp ? "up" : "down");
         all.put(name(peer.id, "link.from"), peer.inUp ? "up" : "down");
-        all.put(name(peer.id, "suspected"), String.valueOf(suspicions.suspects(peer, context.now())));
+        all.put(name(peer.id, "suspected"), String.valueOf(detector.suspects(peer, context.now())));
         if (last != null) {
             put(all, peer.id, last.report(), last.behind() + ahead);
             if (last.roundTripNanos() > 0) {

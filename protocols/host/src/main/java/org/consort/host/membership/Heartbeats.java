@@ -5,10 +5,10 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.context.MembershipListener;
 import org.consort.host.log.Lineage;
+import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.SuspectList;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.wire.FrameKind;
@@ -24,7 +24,7 @@ public final class Heartbeats implements MembershipListener {
     private final GroupState state;
     private final Peers peers;
     private final FrameSender sender;
-    private final SuspectList suspicions;
+    private final FailureDetector detector;
     private final LogStorage storage;
     private final long intervalNanos;
 
@@ -33,13 +33,13 @@ public final class Heartbeats implements MembershipListener {
             GroupState state,
             Peers peers,
             FrameSender sender,
-            SuspectList suspicions,
+            FailureDetector detector,
             LogStorage storage) {
         this.context = context;
         this.state = state;
         this.peers = peers;
         this.sender = sender;
-        this.suspicions = suspicions;
+        this.detector = detector;
         this.storage = storage;
         this.intervalNanos = context.settings().timing().heartbeatNanos();
     }
@@ -85,7 +85,7 @@ public final class Heartbeats implements MembershipListener {
         // Members that this one suspects don't count when two lines compare their sizes.
         long now = context.now();
         long gone = peers.members().stream()
-                .filter(member -> member.crashed || suspicions.suspects(member, now))
+                .filter(member -> member.crashed || detector.suspects(member, now))
                 .count();
         return Heartbeat.of(
                         view,

@@ -18,11 +18,11 @@ import org.consort.host.log.Lineage;
 import org.consort.host.membership.Heartbeats;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
+import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.SuspectList;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
@@ -51,7 +51,7 @@ public final class PartitionMerge implements MembershipListener {
     private final FrameSender sender;
     private final NetworkPaths paths;
     private final Heartbeats heartbeats;
-    private final SuspectList suspicions;
+    private final FailureDetector detector;
     private final GroupSearch search;
     private final long suspicionNanos;
     private final Map<Long, Long> promises = new HashMap<>();
@@ -72,7 +72,7 @@ public final class PartitionMerge implements MembershipListener {
             FrameSender sender,
             NetworkPaths paths,
             Heartbeats heartbeats,
-            SuspectList suspicions,
+            FailureDetector detector,
             GroupSearch search) {
         this.context = context;
         this.state = state;
@@ -80,7 +80,7 @@ public final class PartitionMerge implements MembershipListener {
         this.sender = sender;
         this.paths = paths;
         this.heartbeats = heartbeats;
-        this.suspicions = suspicions;
+        this.detector = detector;
         this.search = search;
         this.suspicionNanos = context.settings().timing().suspicionNanos();
         this.nextProbeNanos = context.now() + suspicionNanos;
@@ -172,7 +172,7 @@ public final class PartitionMerge implements MembershipListener {
         if (from.member && !forced && state.forceable().isEmpty()) {
             // It has left this member's view, and the protocol does not know that yet: it has to form a view without it
             // first.
-            suspicions.complain(from.id, "it continued on another line without this member", nowNanos);
+            detector.complain(from.id, "it continued on another line without this member", nowNanos);
             return;
         }
         if (isForeign(from, theirs)) {

@@ -2,7 +2,7 @@ package org.consort.host.peers;
 
 import org.consort.MemberId;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.peers.FailureDetector.Sign;
+import org.consort.host.peers.SilenceDetector.Sign;
 import org.consort.host.wire.CrashReport;
 import org.jspecify.annotations.Nullable;
 

@@ -21,18 +21,18 @@ public final class Peers {
 
     private final MemberId self;
     private final long graceNanos;
-    private final FailureDetector detector;
+    private final SilenceDetector silence;
     private final Map<MemberId, Peer> all = new LinkedHashMap<>();
     private NetworkPath main;
     private @Nullable Peer lastFound;
     private boolean dirty;
 
     /** @param graceNanos for how long a member that left the view is kept */
-    public Peers(NetworkPath main, MemberId self, long graceNanos, FailureDetector detector) {
+    public Peers(NetworkPath main, MemberId self, long graceNanos, SilenceDetector silence) {
         this.main = main;
         this.self = self;
         this.graceNanos = graceNanos;
-        this.detector = detector;
+        this.silence = silence;
     }
 
     /** The peer of this identity; null if this member does not know it. For the hot path. */
@@ -130,7 +130,7 @@ public final class Peers {
                 peer.member = true;
                 peer.parting = false;
                 peer.departed = false;
-                peer.sign = detector.watch(member.id(), nowNanos);
+                peer.sign = silence.watch(member.id(), nowNanos);
             }
         }
         forgetOldDeparted(view);
@@ -198,7 +198,7 @@ public final class Peers {
     public void expire(long nowNanos) {
         all.values().removeIf(peer -> {
             if (!peer.member) {
-                detector.forget(peer.id);
+                silence.forget(peer.id);
                 peer.sign = null;
             }
             if (peer.wanted(nowNanos)) {

@@ -25,8 +25,8 @@ import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.metrics.PauseMeter;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.ordering.OrderingWatchdog;
-import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.NetworkPaths;
+import org.consort.host.peers.SilenceDetector;
 import org.consort.host.security.GroupSecurity;
 import org.consort.host.security.SecurityLevel;
 import org.consort.host.state.GroupState;
@@ -92,7 +92,7 @@ public final class StackChange implements MembershipListener {
             SubmissionQueue submissions,
             OrderingWatchdog orderingWatchdog,
             PauseMeter pauses,
-            FailureDetector detector) {
+            SilenceDetector silence) {
         this.context = context;
         this.state = state;
         this.membership = membership;
@@ -102,7 +102,7 @@ public final class StackChange implements MembershipListener {
         this.orderingWatchdog = orderingWatchdog;
         this.pauses = pauses;
         this.vote = state.vote();
-        this.migration = new TransportMigration(context, state, membership, paths, detector, this::submit);
+        this.migration = new TransportMigration(context, state, membership, paths, silence, this::submit);
     }
 
     // ---- 1. propose

@@ -15,8 +15,8 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.epochs.StackVote;
 import org.consort.host.membership.Membership;
 import org.consort.host.network.NetworkPath;
-import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.NetworkPaths;
+import org.consort.host.peers.SilenceDetector;
 import org.consort.host.security.SecurityLevel;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.StackEntry;
@@ -46,7 +46,7 @@ final class TransportMigration {
     private final GroupState state;
     private final Membership membership;
     private final NetworkPaths paths;
-    private final FailureDetector detector;
+    private final SilenceDetector silence;
     private final Function<StackEntry, CompletableFuture<Outcome<ByteBuffer>>> log;
     private final long retryNanos;
     private long token;
@@ -66,13 +66,13 @@ final class TransportMigration {
             GroupState state,
             Membership membership,
             NetworkPaths paths,
-            FailureDetector detector,
+            SilenceDetector silence,
             Function<StackEntry, CompletableFuture<Outcome<ByteBuffer>>> log) {
         this.context = context;
         this.state = state;
         this.membership = membership;
         this.paths = paths;
-        this.detector = detector;
+        this.silence = silence;
         this.log = log;
         this.retryNanos = context.settings().timing().heartbeatNanos();
     }
@@ -151,7 +151,7 @@ final class TransportMigration {
      * The timeout is twice the time for which members may be silent here without being suspected: where everything is slow, so are links.
      */
     private boolean isWithinTimeout() {
-        return waitedNanos < 2 * detector.timeoutNanos();
+        return waitedNanos < 2 * silence.timeoutNanos();
     }
 
     private Optional<NetworkPath> open() {

@@ -12,10 +12,10 @@ import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.membership.Membership;
 import org.consort.host.network.UpdatableChannel;
+import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
-import org.consort.host.peers.SuspectList;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.ByteReader;
@@ -38,7 +38,7 @@ public final class TransportBundleUpdate {
     private final Membership membership;
     private final Peers peers;
     private final FrameSender sender;
-    private final SuspectList suspicions;
+    private final FailureDetector detector;
     private final Set<MemberId> acknowledgedBy = new HashSet<>();
     private Optional<CompletableFuture<Boolean>> removal = Optional.empty();
     private List<UpdatableChannel> channels = List.of();
@@ -51,13 +51,13 @@ public final class TransportBundleUpdate {
             Membership membership,
             Peers peers,
             FrameSender sender,
-            SuspectList suspicions) {
+            FailureDetector detector) {
         this.context = context;
         this.state = state;
         this.membership = membership;
         this.peers = peers;
         this.sender = sender;
-        this.suspicions = suspicions;
+        this.detector = detector;
     }
 
     /**
@@ -169,7 +169,7 @@ public final class TransportBundleUpdate {
         long most = in.getLong();
         in.atEnd();
         from.away = most > 0;
-        suspicions.pauseAnnounced(from, most, nowNanos);
+        detector.pauseAnnounced(from, most, nowNanos);
         sender.send(from.id, FrameKind.AWAY_HEARD, new ByteWriter().putLong(its), nowNanos);
     }
 
