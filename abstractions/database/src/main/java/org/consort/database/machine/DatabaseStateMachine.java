@@ -254,8 +254,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         long lock = in.getLong();
         in.atEnd();
         release(
-                state.locks().all().stream()
-                        .filter(hold -> hold.lock() == lock && hold.member().equals(entry.sender()))
+                state.locks().find(lock).stream()
+                        .filter(hold -> hold.member().equals(entry.sender()))
                         .toList(),
                 receipt(entry));
         return NOTHING;

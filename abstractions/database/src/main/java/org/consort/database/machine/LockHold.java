@@ -61,6 +61,11 @@ final class LockHold implements Comparable<LockHold> {
         return owner;
     }
 
+    /** True if its owner held nothing when it was requested. */
+    boolean isFirstOfOwner() {
+        return owner == lock;
+    }
+
     MemberId member() {
         return member;
     }

@@ -43,7 +43,11 @@ record LockScope(LockHold hold, Table table, byte[] from, Optional<byte[]> to, b
         return hold.owner() != other.hold.owner() && (exclusive || other.exclusive) && overlaps(other);
     }
 
+    KeyRange range() {
+        return new KeyRange(Key.of(from), to.map(Key::of));
+    }
+
     LockRequest.Scope scope() {
-        return new LockRequest.Scope(table.name, new KeyRange(Key.of(from), to.map(Key::of)), exclusive);
+        return new LockRequest.Scope(table.name, range(), exclusive);
     }
 }

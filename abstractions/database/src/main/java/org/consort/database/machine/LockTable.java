@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.database.DatabaseError;
+import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
-import org.consort.database.LockRequest;
 import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,10 @@ final class LockTable {
     private final TreeSet<LockHold> deadlines = new TreeSet<>(
             Comparator.<LockHold>comparingLong(hold -> hold.deadline).thenComparing(hold -> hold));
     /** Looked up by owner, never iterated: its order is arbitrary. */
-    private final Map<Long, List<LockHold>> waiting = new HashMap<>();
+    private final Map<Long, Set<LockHold>> waiting = new HashMap<>();
+
+    /** The number of waiting requests that are not the first of their owner. Only these can be granted out of order. */
+    private int furtherWaiting;
 
     private int scopes;
     /** For users; null if it has changed since it was asked for. */
@@ -49,6 +52,10 @@ final class LockTable {
     /** All of them, the oldest request first. */
     Collection<LockHold> all() {
         return holds.values();
+    }
+
+    Optional<LockHold> find(long lock) {
+        return Optional.ofNullable(holds.get(lock));
     }
 
     boolean hasDeadlines() {
@@ -96,10 +103,10 @@ final class LockTable {
                     "deadlock: it would wait for " + blockers(hold, TOLD)
                             + ", which in turn wait for locks that its owner holds: release those, and try again");
         }
-        admit(hold);
         if (!isBlocked) {
-            grant(hold, at, ticks);
+            markGranted(hold, at, ticks);
         }
+        admit(hold);
     }
 
     /** The locks as users see them. Many calls at one position of the log get the same list. */
@@ -132,7 +139,8 @@ final class LockTable {
         info = null;
         holds.put(hold.lock(), hold);
         if (!hold.isHeld()) {
-            waiting.computeIfAbsent(hold.owner(), owner -> new ArrayList<>(1)).add(hold);
+            waiting.computeIfAbsent(hold.owner(), owner -> new TreeSet<>()).add(hold);
+            furtherWaiting += hold.isFirstOfOwner() ? 0 : 1;
         }
         scopes += hold.scopes().size();
         hold.scopes().forEach(scope -> scope.others().add(scope));
@@ -175,15 +183,9 @@ final class LockTable {
             scopes -= hold.scopes().size();
             hold.scopes().forEach(scope -> scope.others().remove(scope));
         }
-        for (LockHold hold : waitingFor(gone)) {
-            if (!isBlocked(hold)) {
-                grant(hold, at, ticks);
-                passed.granted().add(hold);
-            }
-        }
+        grantUnblocked(waitingFor(gone), at, ticks, passed.granted());
         // The owner may have to wait now for requests that it was granted before.
-        TreeSet<LockHold> left = new TreeSet<>();
-        owners.forEach(owner -> left.addAll(waiting.getOrDefault(owner, List.of())));
+        TreeSet<LockHold> left = waitingOf(owners);
         for (LockHold hold : left) {
             if (!hold.isHeld() && holds.containsKey(hold.lock()) && closesCycle(hold)) {
                 passed.victims().add(hold);
@@ -192,55 +194,74 @@ final class LockTable {
         }
     }
 
+    private void grantUnblocked(TreeSet<LockHold> candidates, Receipt at, long ticks, List<LockHold> granted) {
+        TreeSet<LockHold> round = candidates;
+        while (!round.isEmpty()) {
+            Set<Long> owners = new HashSet<>();
+            for (LockHold hold : round) {
+                if (!isBlocked(hold)) {
+                    grant(hold, at, ticks);
+                    granted.add(hold);
+                    owners.add(hold.owner());
+                }
+            }
+            // Their other requests now go before those that wait for the new locks.
+            round = waitingOf(owners);
+        }
+    }
+
+    private TreeSet<LockHold> waitingOf(Set<Long> owners) {
+        TreeSet<LockHold> requests = new TreeSet<>();
+        owners.forEach(owner -> requests.addAll(waiting.getOrDefault(owner, Set.of())));
+        return requests;
+    }
+
+    /** Scopes of the same kind conflict with the same other scopes. A turn and a lock on the same keys do not. */
+    private record ScopeKind(LockScopes others, KeyRange range, boolean exclusive) {
+        ScopeKind(LockScope scope) {
+            this(scope.others(), scope.range(), scope.exclusive());
+        }
+    }
+
     /** The requests that may have waited for these locks alone. */
     private TreeSet<LockHold> waitingFor(Collection<LockHold> gone) {
         TreeSet<LockHold> candidates = new TreeSet<>();
+        Set<Long> owners = new HashSet<>();
         // Thousands may have waited for the same row.
-        Set<LockRequest.Scope> seen = new HashSet<>();
+        Set<ScopeKind> seen = new HashSet<>();
         for (LockHold hold : gone) {
             for (LockScope scope : hold.scopes()) {
-                if (seen.add(scope.scope())) {
-                    Optional<LockHold> holder = holder(scope);
-                    if (holder.isPresent()) {
-                        candidates.addAll(waiting.getOrDefault(holder.get().owner(), List.of()));
-                    } else {
-                        addWaiting(scope, candidates);
-                    }
+                if (seen.add(new ScopeKind(scope))) {
+                    addCandidates(scope, candidates, owners);
                 }
             }
         }
+        candidates.addAll(waitingOf(owners));
         return candidates;
     }
 
-    /** The lock that keeps all other owners from a scope. */
-    private static Optional<LockHold> holder(LockScope scope) {
-        AtomicReference<@Nullable LockHold> holder = new AtomicReference<>();
-        scope.others().any(scope, other -> {
-            boolean holds = other.exclusive() && other.hold().isHeld() && other.covers(scope);
-            if (holds) {
-                holder.set(other.hold());
-            }
-            return holds;
-        });
-        return Optional.ofNullable(holder.get());
-    }
-
-    /** Not those that wait for the first one that wants all of the scope for itself, whether that is granted now or not. */
-    private static void addWaiting(LockScope scope, Collection<LockHold> candidates) {
-        AtomicReference<@Nullable LockHold> first = new AtomicReference<>();
-        scope.others().any(scope, other -> {
-            LockHold hold = other.hold();
-            LockHold before = first.get();
-            // See blocks(): only owners that hold something are granted more before earlier requests.
-            boolean isBehind = before != null && before.lock() < hold.lock() && hold.owner() == hold.lock();
-            if (!hold.isHeld() && !isBehind && (scope.exclusive() || other.exclusive())) {
-                candidates.add(hold);
-                if (other.exclusive() && other.covers(scope) && (before == null || hold.lock() < before.lock())) {
-                    first.set(hold);
-                }
-            }
+    /** Adds the requests that may be granted now that a scope is gone, and the owners whose requests may be. */
+    private void addCandidates(LockScope scope, Set<LockHold> candidates, Set<Long> owners) {
+        Optional<LockHold> holder = scope.others().exclusiveHolder(scope);
+        if (holder.isPresent()) {
+            owners.add(holder.get().owner());
+            return;
+        }
+        Optional<LockHold> first = scope.others().firstExclusiveWaiter(scope);
+        scope.others().anyWaiting(scope, first.map(hold -> hold.lock() + 1).orElse(Long.MAX_VALUE), other -> {
+            candidates.add(other.hold());
             return false;
         });
+        if (first.isPresent() && furtherWaiting > 0) {
+            // Later requests wait for the first one, unless they are its owner's or it waits for their owner.
+            owners.add(first.get().owner());
+            for (LockScope wanted : first.get().scopes()) {
+                wanted.others().anyHeld(wanted, other -> {
+                    owners.add(other.hold().owner());
+                    return false;
+                });
+            }
+        }
     }
 
     /** The locks and requests whose deadline has passed. */
@@ -270,19 +291,15 @@ final class LockTable {
      */
     void checkWrite(Table table, byte[] key, Optional<LockHold> by) {
         if (by.isEmpty()) {
-            if (!table.scopes.isEmpty()
-                    && table.scopes.anyOver(key, scope -> scope.hold().isHeld())) {
+            if (table.scopes.anyHeldOver(key, scope -> true)) {
                 throw new DeclinedException(
                         DatabaseError.LOCKED,
                         "the row is locked in table '" + table.name + "': acquire the lock, and write under it");
             }
         } else {
             long owner = by.get().owner();
-            if (!table.scopes.anyOver(
-                    key,
-                    scope -> scope.exclusive()
-                            && scope.hold().owner() == owner
-                            && scope.hold().isHeld())) {
+            if (!table.scopes.anyHeldOver(
+                    key, scope -> scope.exclusive() && scope.hold().owner() == owner)) {
                 throw new DeclinedException(
                         DatabaseError.NOT_COVERED,
                         "no exclusive lock of this owner covers the row in table '" + table.name + "'");
@@ -294,7 +311,7 @@ final class LockTable {
     List<LockHold> blockers(LockHold hold, int most) {
         TreeSet<LockHold> found = new TreeSet<>();
         for (LockScope scope : hold.scopes()) {
-            scope.others().any(scope, other -> {
+            anyAhead(scope, other -> {
                 if (blocks(other, scope)) {
                     found.add(other.hold());
                 }
@@ -305,52 +322,77 @@ final class LockTable {
     }
 
     private boolean isBlocked(LockHold hold) {
-        return hold.scopes().stream().anyMatch(scope -> scope.others().any(scope, other -> blocks(other, scope)));
+        return hold.scopes().stream().anyMatch(scope -> anyAhead(scope, other -> blocks(other, scope)));
+    }
+
+    /** Whether any scope matches that may block this one: it conflicts, and it is held or was requested earlier. */
+    private static boolean anyAhead(LockScope scope, Predicate<LockScope> such) {
+        return scope.others().anyHeld(scope, such)
+                || scope.others().anyWaiting(scope, scope.hold().lock(), such);
     }
 
     private static boolean blocks(LockScope other, LockScope scope) {
-        return other.excludes(scope)
-                && (other.hold().isHeld()
-                        || other.hold().lock() < scope.hold().lock() && !waitsFor(other.hold(), scope.hold()));
+        return other.excludes(scope) && (other.hold().isHeld() || !waitsFor(other.hold(), scope.hold()));
     }
 
     /** Whether locks that the owner of another request holds block a request. */
     private static boolean waitsFor(LockHold waiting, LockHold next) {
         long owner = next.owner();
-        // The first request of an owner: it holds nothing yet.
-        return owner != next.lock()
+        return !next.isFirstOfOwner()
                 && waiting.scopes().stream()
                         .anyMatch(scope -> scope.others()
-                                .any(
-                                        scope,
-                                        other -> other.hold().owner() == owner
-                                                && other.hold().isHeld()
-                                                && other.excludes(scope)));
+                                .anyHeld(scope, other -> other.hold().owner() == owner && other.excludes(scope)));
     }
 
     private boolean closesCycle(LockHold hold) {
-        if (hold.owner() == hold.lock()) {
+        if (hold.isFirstOfOwner()) {
             // This owner holds nothing yet, so nobody waits for it.
             return false;
         }
         Set<Long> seen = new HashSet<>();
-        List<LockHold> open = new ArrayList<>(blockers(hold, Integer.MAX_VALUE));
-        while (!open.isEmpty()) {
-            long owner = open.remove(open.size() - 1).owner();
-            if (owner == hold.owner()) {
-                return true;
+        // The newest request goes first, because it usually waits for everything that the older ones wait for.
+        TreeSet<LockHold> open = new TreeSet<>();
+        Consumer<LockHold> reached = blocker -> {
+            if (seen.add(blocker.owner())) {
+                open.addAll(waiting.getOrDefault(blocker.owner(), Set.of()));
             }
-            if (seen.add(owner)) {
-                waiting.getOrDefault(owner, List.of()).forEach(next -> open.addAll(blockers(next, Integer.MAX_VALUE)));
+        };
+        Map<ScopeKind, Long> searchedUpTo = new HashMap<>();
+        blockers(hold, Integer.MAX_VALUE).forEach(reached);
+        while (!open.isEmpty() && !seen.contains(hold.owner())) {
+            LockHold next = open.last();
+            open.remove(next);
+            for (LockScope scope : next.scopes()) {
+                ScopeKind kind = new ScopeKind(scope);
+                if (searchedUpTo.getOrDefault(kind, -1L) < next.lock() && visitBlockers(scope, reached)) {
+                    searchedUpTo.put(kind, next.lock());
+                }
             }
         }
-        return false;
+        return seen.contains(hold.owner());
+    }
+
+    /** Visits what blocks a scope. Returns false if the scope goes before an earlier request, which is then not visited. */
+    private static boolean visitBlockers(LockScope scope, Consumer<LockHold> visitor) {
+        boolean[] isInOrder = {true};
+        anyAhead(scope, other -> {
+            if (blocks(other, scope)) {
+                visitor.accept(other.hold());
+            } else if (other.excludes(scope)) {
+                isInOrder[0] = false;
+            }
+            return false;
+        });
+        return isInOrder[0];
     }
 
     private void waitsNoMore(LockHold hold) {
-        List<LockHold> there = waiting.get(hold.owner());
-        if (there != null && there.remove(hold) && there.isEmpty()) {
-            waiting.remove(hold.owner());
+        Set<LockHold> there = waiting.get(hold.owner());
+        if (there != null && there.remove(hold)) {
+            furtherWaiting -= hold.isFirstOfOwner() ? 0 : 1;
+            if (there.isEmpty()) {
+                waiting.remove(hold.owner());
+            }
         }
     }
 
@@ -358,10 +400,16 @@ final class LockTable {
         info = null;
         waitsNoMore(hold);
         deadlines.remove(hold);
-        hold.granted(at);
-        hold.deadline = hold.lease > 0 ? ticks + hold.lease : 0;
+        hold.scopes().forEach(scope -> scope.others().remove(scope));
+        markGranted(hold, at, ticks);
+        hold.scopes().forEach(scope -> scope.others().add(scope));
         if (hold.deadline > 0) {
             deadlines.add(hold);
         }
+    }
+
+    private static void markGranted(LockHold hold, Receipt at, long ticks) {
+        hold.granted(at);
+        hold.deadline = hold.lease > 0 ? ticks + hold.lease : 0;
     }
 }

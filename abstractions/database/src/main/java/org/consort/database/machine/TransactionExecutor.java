@@ -231,7 +231,7 @@ final class TransactionExecutor {
     }
 
     private static void checkTurn(RowKey rowKey) {
-        if (rowKey.table().turns.anyOver(rowKey.key(), scope -> scope.hold().isHeld() && !isWholeTable(scope))) {
+        if (rowKey.table().turns.anyHeldOver(rowKey.key(), scope -> !isWholeTable(scope))) {
             throw conflict(rowKey.table(), rowKey.key(), "another transaction has priority");
         }
     }

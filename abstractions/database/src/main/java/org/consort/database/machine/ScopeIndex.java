@@ -1,0 +1,139 @@
+package org.consort.database.machine;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.consort.Registration;
+import org.consort.database.KeyRange;
+import org.consort.spi.model.IntervalTree;
+
+/**
+ * Scopes by their keys. Scopes with the same keys form one queue, the oldest request first, so a search can skip thousands of them. Group's thread.
+ */
+final class ScopeIndex {
+
+    /** Greater than all keys. */
+    private static final byte[] END = new byte[0];
+
+    private static final Comparator<LockScope> OLDEST_FIRST = Comparator.comparing(LockScope::hold);
+
+    private record RangeQueue(NavigableSet<LockScope> scopes, Registration registration) {}
+
+    private final NavigableMap<byte[], NavigableSet<LockScope>> points = new TreeMap<>(Arrays::compareUnsigned);
+    private final IntervalTree<byte[], NavigableSet<LockScope>> ranges = new IntervalTree<>(ScopeIndex::compare);
+    /** Looked up by range, never iterated: its order is arbitrary. */
+    private final Map<KeyRange, RangeQueue> rangeQueues = new HashMap<>();
+
+    private static int compare(byte[] one, byte[] other) {
+        return one == END || other == END
+                ? Boolean.compare(one == END, other == END)
+                : Arrays.compareUnsigned(one, other);
+    }
+
+    boolean isEmpty() {
+        return points.isEmpty() && ranges.isEmpty();
+    }
+
+    /** Adds a scope. If a lock names the same keys twice, the index keeps one of the two scopes. */
+    void add(LockScope scope) {
+        if (scope.isPoint()) {
+            points.computeIfAbsent(scope.from(), key -> new TreeSet<>(OLDEST_FIRST))
+                    .add(scope);
+        } else {
+            rangeQueues
+                    .computeIfAbsent(scope.range(), range -> newQueue(scope))
+                    .scopes()
+                    .add(scope);
+        }
+    }
+
+    private RangeQueue newQueue(LockScope scope) {
+        NavigableSet<LockScope> scopes = new TreeSet<>(OLDEST_FIRST);
+        return new RangeQueue(scopes, ranges.add(scope.from(), scope.to().orElse(END), scopes));
+    }
+
+    void remove(LockScope scope) {
+        if (scope.isPoint()) {
+            NavigableSet<LockScope> queue = points.get(scope.from());
+            if (queue != null && queue.remove(scope) && queue.isEmpty()) {
+                points.remove(scope.from());
+            }
+            return;
+        }
+        KeyRange range = scope.range();
+        RangeQueue queue = rangeQueues.get(range);
+        if (queue != null && queue.scopes().remove(scope) && queue.scopes().isEmpty()) {
+            rangeQueues.remove(range);
+            queue.registration().close();
+        }
+    }
+
+    /** Whether any scope matches that overlaps this one and was requested before the lock with the ID {@code before}. */
+    boolean any(LockScope with, long before, Predicate<LockScope> such) {
+        if (isEmpty()) {
+            return false;
+        }
+        for (NavigableSet<LockScope> queue : rangesFrom(with.from(), with.to().orElse(END))) {
+            if (queue.first().overlaps(with) && anyIn(queue, before, such)) {
+                return true;
+            }
+        }
+        NavigableMap<byte[], NavigableSet<LockScope>> near = with.to().isPresent()
+                ? points.subMap(with.from(), true, with.to().get(), false)
+                : points.tailMap(with.from(), true);
+        for (NavigableSet<LockScope> queue : near.values()) {
+            if (anyIn(queue, before, such)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether any scope that covers a key matches. */
+    boolean anyOver(byte[] key, Predicate<LockScope> such) {
+        for (NavigableSet<LockScope> queue : rangesFrom(key, key)) {
+            if (anyIn(queue, Long.MAX_VALUE, such)) {
+                return true;
+            }
+        }
+        NavigableSet<LockScope> queue = points.get(key);
+        return queue != null && anyIn(queue, Long.MAX_VALUE, such);
+    }
+
+    /** The oldest lock with a scope that has all keys of this one. */
+    Optional<LockHold> oldestCovering(LockScope scope) {
+        NavigableSet<LockScope> point = scope.isPoint() ? points.get(scope.from()) : null;
+        LockHold oldest = point == null ? null : point.first().hold();
+        for (NavigableSet<LockScope> queue : rangesFrom(scope.from(), scope.from())) {
+            LockScope first = queue.first();
+            if (first.covers(scope) && (oldest == null || first.hold().lock() < oldest.lock())) {
+                oldest = first.hold();
+            }
+        }
+        return Optional.ofNullable(oldest);
+    }
+
+    private List<NavigableSet<LockScope>> rangesFrom(byte[] first, byte[] last) {
+        return ranges.isEmpty() ? List.of() : ranges.find(first, last);
+    }
+
+    private static boolean anyIn(NavigableSet<LockScope> queue, long before, Predicate<LockScope> such) {
+        for (LockScope scope : queue) {
+            if (scope.hold().lock() >= before) {
+                return false;
+            }
+            if (such.test(scope)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
