@@ -4,7 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
@@ -42,6 +42,9 @@ final class DriverDirectory implements AutoCloseable {
 
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_FILE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
@@ -74,7 +77,7 @@ final class DriverDirectory implements AutoCloseable {
             String name = PREFIX + port + "-" + UUID.randomUUID().toString().substring(0, 8) + OWN;
             Path fresh = parent.resolve(name + ".new");
             Path lockFile = parent.resolve(name + LOCK);
-            FileChannel channel = FileChannel.open(fresh, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            FileChannel channel = createLockFile(fresh);
             channel.lock();
             sweep(parent, Files.getOwner(fresh));
             createPrivate(parent.resolve(name));
@@ -87,6 +90,14 @@ final class DriverDirectory implements AutoCloseable {
                             + "): set 'directory' to one that this process may write to, on a memory file system if there is one",
                     e);
         }
+    }
+
+    /** A user who could read the file could lock it first, and this process would wait forever. */
+    private static FileChannel createLockFile(Path file) throws IOException {
+        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        return hasPermissions(file)
+                ? FileChannel.open(file, options, OWNER_ONLY_FILE)
+                : FileChannel.open(file, options);
     }
 
     private static void createPrivate(Path folder) throws IOException {
@@ -110,10 +121,8 @@ final class DriverDirectory implements AutoCloseable {
                     .toList();
         }
         for (Path file : locks) {
-            if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                    && isOwn(file, user)
-                    && isPrivate(folderOf(file), user)) {
-                sweepOne(file);
+            if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && isOwn(file, user)) {
+                sweepOne(file, user);
             }
         }
     }
@@ -123,15 +132,20 @@ final class DriverDirectory implements AutoCloseable {
         return lockFile.resolveSibling(name.substring(0, name.length() - LOCK.length()));
     }
 
-    /** True as well if it does not exist. */
+    /** Reads the attributes in one step: another user can swap what has this name at any time, unless it is this user's. */
     private static boolean isPrivate(Path folder, UserPrincipal user) throws IOException {
-        return !Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
-                || Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
-                        && isOwn(folder, user)
-                        && (!hasPermissions(folder)
-                                || OWNER_ONLY
-                                        .value()
-                                        .equals(Files.getPosixFilePermissions(folder, LinkOption.NOFOLLOW_LINKS)));
+        if (!hasPermissions(folder)) {
+            return Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS) && isOwn(folder, user);
+        }
+        try {
+            PosixFileAttributes found =
+                    Files.readAttributes(folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return found.isDirectory()
+                    && found.owner().equals(user)
+                    && found.permissions().equals(OWNER_ONLY.value());
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     private static boolean isOwn(Path path, UserPrincipal user) throws IOException {
@@ -143,11 +157,18 @@ final class DriverDirectory implements AutoCloseable {
         }
     }
 
-    private static void sweepOne(Path lockFile) throws IOException {
+    private static void sweepOne(Path lockFile, UserPrincipal user) throws IOException {
         try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
-            FileLock taken = channel.tryLock();
-            if (taken != null) {
-                delete(folderOf(lockFile));
+            if (channel.tryLock() == null) {
+                return;
+            }
+            // Check only while locked. Until then, the folder's process may remove it, and another user may take its
+            // name.
+            Path folder = folderOf(lockFile);
+            if (isPrivate(folder, user)) {
+                delete(folder);
+            }
+            if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
                 Files.deleteIfExists(lockFile);
             }
         } catch (OverlappingFileLockException | NoSuchFileException e) {

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +95,44 @@ class DriverDirectoryTest {
 
         assertFalse(Files.exists(leftover));
         assertTrue(Files.exists(file));
+    }
+
+    /** A process was killed after it had removed its folder. Another user moves a folder to that name between the check and the removal. */
+    @Test
+    void a_folder_that_appears_beside_a_leftover_lock_is_not_removed() throws Exception {
+        Path away = Files.createDirectory(parent.resolve("away"));
+        Files.setPosixFilePermissions(away, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path file = Files.createFile(away.resolve("file"));
+        Path there = parent.resolve("consort-aeron-1");
+        AtomicBoolean stop = new AtomicBoolean();
+        FutureTask<Boolean> mover = new FutureTask<>(() -> {
+            while (!stop.get()) {
+                Files.move(away, there, StandardCopyOption.ATOMIC_MOVE);
+                Files.move(there, away, StandardCopyOption.ATOMIC_MOVE);
+            }
+            return Files.exists(file);
+        });
+        new Thread(mover).start();
+
+        try {
+            for (int i = 0; i < 500; i++) {
+                Files.write(parent.resolve("consort-aeron-1.lock"), new byte[0]);
+                DriverDirectory.make(parent, 2).close();
+            }
+        } finally {
+            stop.set(true);
+        }
+
+        assertTrue(mover.get());
+    }
+
+    /** A user who can read the file can lock it. The transport would then wait for its own lock forever. */
+    @Test
+    void no_other_user_can_open_the_lock() throws Exception {
+        try (DriverDirectory made = DriverDirectory.make(parent, 1)) {
+            Path lock = Path.of(made.path().getParent() + ".lock");
+            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(lock)));
+        }
     }
 
     private Path leftover() throws Exception {
