@@ -9,7 +9,18 @@ public final class NetworkErrors {
 
     private static final int MOST_CAUSES = 8;
 
+    private static final int TEXT_LIMIT_CHARS = 1000;
+
     private NetworkErrors() {}
+
+    /**
+     * Makes a text safe to log: replaces characters that are not printable, and cuts off a long text. Use it for whatever quotes a peer. For example, the
+     * JDK's errors quote parts of an invalid certificate.
+     */
+    public static String printable(String text) {
+        String cut = text.length() > TEXT_LIMIT_CHARS ? text.substring(0, TEXT_LIMIT_CHARS) + " ..." : text;
+        return cut.replaceAll("\\p{C}", "?");
+    }
 
     /** True if the other machine answered that nothing listens on the port. Nothing weaker counts as proof. */
     public static boolean refused(Throwable cause) {

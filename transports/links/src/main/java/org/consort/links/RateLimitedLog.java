@@ -33,7 +33,7 @@ public final class RateLimitedLog {
             }
         }
         if (lines.incrementAndGet() <= LINES_PER_PERIOD) {
-            log.warn("CONSORT-T102 {} (from {})", what, from);
+            log.warn("CONSORT-T102 {} (from {})", NetworkErrors.printable(what), from);
         }
     }
 }

@@ -23,10 +23,12 @@ import javax.net.ssl.SSLSocket;
 import org.consort.MemberId;
 import org.consort.certificates.Authority;
 import org.consort.links.Endpoint;
+import org.consort.links.handshake.HandshakeFraming;
 import org.consort.links.handshake.HandshakeRequest;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.RecordingHandler;
 import org.consort.testkit.transport.TcpProxy;
@@ -229,6 +231,28 @@ class TlsAttackTest {
             }
         }
         assertEquals(0, atA.count("greeted"));
+    }
+
+    /** The explanation is logged, and it quotes the certificate. */
+    @Test
+    void who_answers_can_not_put_a_line_break_into_the_explanation() throws IOException {
+        authority.member("forger", as -> as.subject("CN=mallory\\0AERROR forged"));
+        RecordingHandler explanations = new RecordingHandler(Nodes.AWAIT) {
+            @Override
+            public void refused(String address, ConnectFailure refusal, String why) {
+                super.refused(why.substring(why.lastIndexOf('[') + 1), refusal, why);
+            }
+        };
+        Channel other = friend.open(new ChannelRequest("h", A, 10_000, 50_000_000), explanations);
+        try (ServerSocket liar = RawTls.listen(authority, "forger")) {
+            other.thread().execute(() -> other.greet("127.0.0.1:" + liar.getLocalPort()));
+            try (Socket accepted = liar.accept()) {
+                accepted.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES);
+                accepted.getOutputStream()
+                        .write(HandshakeResponse.accepted(B, List.of()).encode(WireFormat.HANDSHAKE, Optional.empty()));
+                explanations.until("refused mallory?ERROR forged] DENIED");
+            }
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.links.NetworkErrors;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -30,7 +31,7 @@ final class HandshakeFields {
         if (length > TEXT_LIMIT_BYTES) {
             throw new MalformedException("a text of " + length + " bytes; at most " + TEXT_LIMIT_BYTES);
         }
-        return new String(in.getRaw(length), StandardCharsets.UTF_8).replaceAll("\\p{C}", "?");
+        return NetworkErrors.printable(new String(in.getRaw(length), StandardCharsets.UTF_8));
     }
 
     /** Writes a member, or that there is none. */

@@ -9,6 +9,7 @@ import org.consort.MemberId;
 import org.consort.links.DialAttempt;
 import org.consort.links.Endpoint;
 import org.consort.links.LinkEventLoop;
+import org.consort.links.NetworkErrors;
 import org.consort.links.Resolver;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -216,7 +217,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     private void fail(ConnectFailure refusal, Optional<MemberId> who, String why) {
         if (!done) {
             cancel();
-            outcome.failed(refusal, who, why);
+            outcome.failed(refusal, who, NetworkErrors.printable(why));
         }
     }
 

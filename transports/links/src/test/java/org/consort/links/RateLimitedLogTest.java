@@ -1,0 +1,25 @@
+package org.consort.links;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.SubstituteLogger;
+
+class RateLimitedLogTest {
+
+    private final Queue<SubstituteLoggingEvent> events = new ArrayDeque<>();
+    private final RateLimitedLog log = new RateLimitedLog(new SubstituteLogger("test", events, false));
+
+    /** The JDK's error for an invalid certificate quotes what the client has sent. */
+    @Test
+    void a_client_can_neither_forge_a_line_nor_make_one_long() {
+        log.warn("invalid URI name:a\nERROR forged", "client");
+        log.warn("x".repeat(40_000), "client");
+
+        assertEquals("invalid URI name:a?ERROR forged", events.remove().getArgumentArray()[0]);
+        assertEquals("x".repeat(1000) + " ...", events.remove().getArgumentArray()[0]);
+    }
+}
