@@ -1,0 +1,200 @@
+package org.consort.features.machine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.ProtocolStack;
+import org.consort.Registration;
+import org.consort.feature.BundleArtifact;
+import org.consort.feature.Deployment;
+import org.consort.feature.FeatureArchive;
+import org.consort.feature.FeatureChange;
+import org.consort.feature.FeatureDefinition;
+import org.consort.feature.FeatureSet;
+import org.consort.feature.Features;
+import org.consort.spi.feature.FeatureBackend;
+import org.consort.spi.feature.FeatureRuntime;
+import org.consort.spi.feature.FeatureTask;
+import org.consort.spi.feature.StoredFeatures;
+import org.consort.testkit.abstraction.ClusterNode;
+import org.consort.testkit.abstraction.ModelCluster;
+
+/** Members {@code m0}, {@code m1}, ... with runtimes that record their calls, and that fail or hang when a test says so. */
+final class Cluster extends ModelCluster<Cluster.Node> {
+
+    /** The calls of all runtimes, such as {@code "m0 start [g:shop:1]"}. */
+    final List<String> calls = new ArrayList<>();
+
+    String security = "encrypted";
+    boolean allowsUnprotected;
+    long limitBytes = Jars.MAX_BYTES;
+
+    /** Creates members without runtimes. */
+    Cluster(int size) {
+        super(size);
+        start();
+    }
+
+    /** Creates members that are ready. */
+    static Cluster ready(int size) {
+        Cluster cluster = new Cluster(size);
+        cluster.nodes.forEach(Node::attach);
+        cluster.settle();
+        cluster.calls.clear();
+        return cluster;
+    }
+
+    /** A feature with one bundle, whose content depends only on the version and the size. */
+    static FeatureArchive feature(String name, int version, int jarBytes) {
+        byte[] jar = new byte[jarBytes];
+        new Random(version).nextBytes(jar);
+        return FeatureArchive.builder("g:" + name + ":" + version, "{}")
+                .bundle("g:bundle:" + version, jar)
+                .build();
+    }
+
+    @Override
+    protected Node newNode(Member member) {
+        return new Node(this, member);
+    }
+
+    Node node(int index) {
+        return nodes.get(index);
+    }
+
+    /** Submits a change at the oldest member, and runs until only timers and hanging calls are left. */
+    CompletableFuture<Deployment> submit(FeatureChange change) {
+        CompletableFuture<Deployment> result = node(0).features().submit(change);
+        settle();
+        assertSameState(Node::save);
+        return result;
+    }
+
+    /** The calls of one kind. */
+    List<String> calls(String kind) {
+        return calls.stream().filter(call -> call.contains(" " + kind + " ")).toList();
+    }
+
+    /** What each member runs. */
+    List<String> running() {
+        return nodes.stream().map(node -> node.running).toList();
+    }
+
+    private Group secured(Group group) {
+        return (Group) Proxy.newProxyInstance(
+                Group.class.getClassLoader(),
+                new Class<?>[] {Group.class},
+                (proxy, method, arguments) -> method.getName().equals("stack")
+                        ? new ProtocolStack("ring", "tcp", security, Map.of())
+                        : method.invoke(group, arguments));
+    }
+
+    static final class Node extends ClusterNode<FeaturesStateMachine> implements FeatureRuntime {
+
+        Predicate<String> fails = call -> false;
+        Predicate<String> hangs = call -> false;
+        Predicate<MemberId> operators = member -> true;
+        int primaries;
+        String running = "[]";
+        StoredFeatures disk = new StoredFeatures(FeatureSet.EMPTY, Map.of(), Instant.EPOCH);
+
+        /** The last call that hung. The test may complete it. */
+        CompletableFuture<?> hanging = new CompletableFuture<>();
+
+        private final Cluster cluster;
+
+        Node(Cluster cluster, Member member) {
+            super(
+                    cluster,
+                    member,
+                    group -> new FeaturesModel(
+                            new LocalRegistry(cluster.secured(group), cluster.limitBytes, cluster.allowsUnprotected)),
+                    FeaturesStateMachine.class);
+            this.cluster = cluster;
+        }
+
+        Features features() {
+            return (Features) model.api();
+        }
+
+        Registration attach() {
+            return ((FeatureBackend) model.api()).attach(this);
+        }
+
+        @Override
+        public boolean isOperator(MemberId member) {
+            return operators.test(member);
+        }
+
+        @Override
+        public CompletableFuture<Optional<StoredFeatures>> storedAfter(long revision) {
+            return CompletableFuture.completedFuture(
+                    Optional.of(disk).filter(stored -> stored.features().revision() > revision));
+        }
+
+        @Override
+        public CompletableFuture<Integer> prepare(FeatureTask task) {
+            return call("prepare", task, primaries, () -> {});
+        }
+
+        @Override
+        public CompletableFuture<Void> start(FeatureTask task) {
+            running = ids(task);
+            return call("start", task, null, () -> {});
+        }
+
+        @Override
+        public CompletableFuture<Void> commit(FeatureTask task) {
+            return call("commit", task, null, () -> {
+                running = ids(task);
+                disk = new StoredFeatures(task.all(), jars(task), Instant.EPOCH);
+            });
+        }
+
+        private <T> CompletableFuture<T> call(String kind, FeatureTask task, T result, Runnable effect) {
+            String call = kind + " " + ids(task);
+            cluster.calls.add(member.name() + " " + call);
+            if (fails.test(call)) {
+                return CompletableFuture.failedFuture(new IOException("no " + kind));
+            }
+            effect.run();
+            if (!hangs.test(call)) {
+                return CompletableFuture.completedFuture(result);
+            }
+            CompletableFuture<T> open = new CompletableFuture<>();
+            hanging = open;
+            return open;
+        }
+
+        private static String ids(FeatureTask task) {
+            return task.selected().stream().map(FeatureDefinition::id).toList().toString();
+        }
+
+        private static Map<String, ByteBuffer> jars(FeatureTask task) {
+            Map<String, ByteBuffer> jars = new HashMap<>();
+            for (BundleArtifact bundle : task.all().bundles()) {
+                try {
+                    jars.put(
+                            bundle.sha256(),
+                            ByteBuffer.wrap(task.jars().open(bundle).readAllBytes()));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            return jars;
+        }
+    }
+}

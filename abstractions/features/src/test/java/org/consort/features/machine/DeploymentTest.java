@@ -1,0 +1,379 @@
+package org.consort.features.machine;
+
+import static org.consort.feature.FeatureChange.install;
+import static org.consort.feature.FeatureChange.remove;
+import static org.consort.feature.FeatureChange.update;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.feature.Deployment;
+import org.consort.feature.Deployment.Phase;
+import org.consort.feature.Deployment.Step;
+import org.consort.feature.FeatureArchive;
+import org.consort.feature.FeatureError;
+import org.consort.features.machine.Cluster.Node;
+import org.junit.jupiter.api.Test;
+
+class DeploymentTest {
+
+    private static final int JAR_BYTES = 20 * Jars.CHUNK_BYTES + 7;
+    private static final FeatureArchive ONE = Cluster.feature("shop", 1, JAR_BYTES);
+    private static final FeatureArchive TWO = Cluster.feature("shop", 2, 10);
+    private static final String RUNS_ONE = "[g:shop:1]";
+    private static final String RUNS_TWO = "[g:shop:2]";
+
+    private Cluster cluster = Cluster.ready(3);
+
+    @Test
+    void an_installation_reaches_every_member_with_the_same_bytes_and_reports_its_progress() {
+        List<Deployment> progress = new ArrayList<>();
+        Deployment result = cluster.settled(cluster.node(1).features().submit(install(ONE), progress::add));
+
+        assertTrue(result.succeeded());
+        assertAllRun(RUNS_ONE);
+        String sha256 = ONE.definition().bundles().get(0).sha256();
+        for (Node node : cluster.nodes) {
+            assertEquals(ONE.jar(sha256).orElseThrow(), node.disk.jars().get(sha256));
+            assertEquals(List.of(result), node.features().history());
+        }
+        assertEquals(
+                List.of(Phase.TRANSFERRING, Phase.INSTALLING, Phase.STARTING, Phase.COMMITTING),
+                progress.stream().map(Deployment::phase).distinct().toList());
+    }
+
+    @Test
+    void a_jar_that_the_group_has_is_not_sent_again() {
+        assertEquals(JAR_BYTES, done(cluster.submit(install(ONE))).transferredBytes());
+        assertEquals(
+                0,
+                done(cluster.submit(install(Cluster.feature("cart", 1, JAR_BYTES))))
+                        .totalBytes());
+    }
+
+    @Test
+    void the_jars_of_a_removed_feature_are_freed() {
+        cluster.submit(install(ONE)).join();
+        assertTrue(done(cluster.submit(remove("shop"))).succeeded());
+        assertAllRun("[]");
+        assertTrue(cluster.node(0).save().length < Jars.CHUNK_BYTES);
+    }
+
+    @Test
+    void a_transfer_continues_after_the_group_was_busy() {
+        CompletableFuture<Deployment> result = cluster.node(0).features().submit(install(ONE));
+        cluster.orderNext();
+        cluster.node(0).rejects = true;
+        cluster.tick(3);
+        assertEquals(Phase.TRANSFERRING, current().phase());
+
+        cluster.node(0).rejects = false;
+        cluster.tick(1);
+        assertTrue(done(result).succeeded());
+    }
+
+    @Test
+    void a_report_is_submitted_again_after_the_group_was_busy() {
+        cluster.node(2).rejects = true;
+        CompletableFuture<Deployment> result = cluster.submit(install(TWO));
+        assertFalse(result.isDone());
+        cluster.node(2).rejects = false;
+        cluster.tick(1);
+        assertTrue(done(result).succeeded());
+    }
+
+    @Test
+    void nobody_starts_what_one_member_cannot_install() {
+        cluster.node(1).fails = call -> call.startsWith("prepare");
+        Deployment result = done(cluster.submit(install(ONE)));
+
+        assertEquals(Phase.ROLLED_BACK, result.phase());
+        assertEquals("m1: no prepare", result.reason());
+        assertEquals(List.of(), cluster.calls("start"));
+        assertEquals(List.of("m0 commit []", "m1 commit []", "m2 commit []"), cluster.calls("commit"));
+    }
+
+    @Test
+    void a_dry_run_reports_every_member_and_changes_nothing() {
+        assertTrue(done(cluster.submit(install(ONE).dryRun())).succeeded());
+        cluster.node(0).fails = call -> call.startsWith("prepare");
+        cluster.node(2).fails = call -> call.startsWith("prepare");
+        Deployment result = done(cluster.submit(install(ONE).dryRun()));
+
+        assertFalse(result.succeeded());
+        assertEquals(List.of(Step.FAILED, Step.INSTALLED, Step.FAILED), steps(result));
+        assertEquals(List.of(), cluster.calls("start"));
+        assertEquals(List.of(), cluster.node(0).features().history());
+    }
+
+    @Test
+    void an_update_takes_one_member_at_a_time_and_the_primary_last() {
+        installOne();
+        cluster.node(2).primaries = 1;
+        cluster.nodes.forEach(node -> node.hangs = call -> call.startsWith("start"));
+        CompletableFuture<Deployment> result = cluster.submit(update(TWO));
+
+        List<String> expected = new ArrayList<>();
+        for (int next : new int[] {1, 0, 2}) {
+            expected.add("m" + next + " start " + RUNS_TWO);
+            assertEquals(expected, cluster.calls("start"));
+            cluster.node(next).hanging.complete(null);
+            cluster.settle();
+        }
+        assertTrue(done(result).succeeded());
+    }
+
+    @Test
+    void after_a_failed_update_the_updated_members_return_one_at_a_time() {
+        installOne();
+        cluster.node(0).fails = call -> call.startsWith("start");
+        cluster.nodes.forEach(node -> node.hangs = call -> call.startsWith("commit"));
+        CompletableFuture<Deployment> result = cluster.submit(update(TWO));
+
+        for (int back = 1; back <= 3; back++) {
+            assertEquals(3 - back, Collections.frequency(cluster.running(), RUNS_TWO));
+            cluster.nodes.forEach(node -> node.hanging.complete(null));
+            cluster.settle();
+        }
+        assertEquals(List.of(Step.FAILED, Step.HEALTHY, Step.HEALTHY), steps(done(result)));
+        assertAllRun(RUNS_ONE);
+    }
+
+    @Test
+    void a_member_that_never_answers_is_cancelled_and_the_deployment_is_rolled_back() {
+        cluster.node(1).hangs = call -> call.startsWith("start");
+        CompletableFuture<Deployment> result = cluster.submit(install(ONE).timeout(Duration.ofSeconds(5)));
+        cluster.tick(14);
+        assertFalse(result.isDone());
+
+        cluster.tick(3);
+        assertTrue(done(result).reason().startsWith("m1: did not answer"));
+        assertTrue(cluster.node(1).hanging.isCancelled());
+        assertAllRun("[]");
+    }
+
+    @Test
+    void an_update_stops_at_the_first_member_that_dies_of_it() {
+        installOne();
+        cluster.node(2).hangs = call -> call.startsWith("start");
+        CompletableFuture<Deployment> result = cluster.submit(update(TWO));
+        cluster.crash(2);
+
+        assertEquals(Phase.ROLLED_BACK, cluster.settled(result).phase());
+        assertEquals(List.of("m2 start " + RUNS_TWO), cluster.calls("start"));
+    }
+
+    @Test
+    void a_submitter_that_dies_during_the_transfer_leaves_a_record_and_no_bytes() {
+        CompletableFuture<Deployment> result = cluster.node(0).features().submit(install(ONE));
+        for (int i = 0; i < 4; i++) {
+            cluster.orderNext();
+        }
+        cluster.crash(0);
+        cluster.settle();
+
+        assertInstanceOf(Outcome.Unknown.class, Outcome.of(result).getNow(null));
+        assertTrue(last().reason().contains("m0 left the group before it had sent"));
+        assertTrue(cluster.node(0).save().length < Jars.CHUNK_BYTES);
+    }
+
+    @Test
+    void after_the_transfer_the_deployment_does_not_need_its_submitter() {
+        cluster.node(0).hangs = call -> call.startsWith("prepare");
+        var unused = cluster.submit(install(ONE));
+        cluster.crash(0);
+        cluster.settle();
+
+        assertEquals(List.of(Step.LEFT, Step.HEALTHY, Step.HEALTHY), steps(last()));
+        assertAllRun(RUNS_ONE);
+    }
+
+    @Test
+    void a_version_that_no_remaining_member_has_checked_is_not_committed() {
+        cluster.node(2).hangs = call -> call.startsWith("prepare");
+        CompletableFuture<Deployment> result = cluster.submit(install(ONE).where("name=m2"));
+        cluster.crash(2);
+        assertEquals(Phase.ROLLED_BACK, cluster.settled(result).phase());
+    }
+
+    @Test
+    void all_members_store_a_feature_that_some_run_and_an_update_keeps_the_condition() {
+        cluster.submit(install(ONE).where("name=m1")).join();
+        cluster.submit(update(TWO)).join();
+        assertEquals(List.of("[]", RUNS_TWO, "[]"), cluster.running());
+        assertEquals(cluster.node(1).disk, cluster.node(0).disk);
+
+        cluster.submit(update(TWO).where("")).join();
+        assertAllRun(RUNS_TWO);
+    }
+
+    @Test
+    void a_joiner_is_ready_only_when_it_runs_the_features_and_keeps_trying() {
+        installOne();
+        Node joiner = cluster.join();
+        joiner.fails = call -> true;
+        joiner.attach();
+        cluster.tick(12);
+        assertTrue(joiner.features().whyNotReady().orElseThrow().endsWith("no commit"));
+        assertEquals("no commit", cluster.node(0).features().members().get(3).problem());
+
+        joiner.fails = call -> false;
+        cluster.tick(5);
+        assertEquals(Optional.empty(), joiner.features().whyNotReady());
+        assertAllRun(RUNS_ONE);
+    }
+
+    @Test
+    void a_joiner_whose_report_a_decision_overtakes_is_not_ready() {
+        installOne();
+        Node joiner = cluster.join();
+        joiner.holds = true;
+        joiner.hangs = call -> call.contains(RUNS_TWO);
+        joiner.attach();
+        cluster.submit(update(TWO)).join();
+        joiner.release();
+        cluster.settle();
+        assertTrue(joiner.features().whyNotReady().isPresent());
+    }
+
+    @Test
+    void a_deployment_survives_an_update_of_the_model_and_a_runtime_that_goes_away() {
+        cluster = new Cluster(3);
+        List<Registration> attached = cluster.nodes.stream().map(Node::attach).toList();
+        cluster.settle();
+        cluster.node(1).hangs = call -> call.startsWith("prepare");
+        cluster.node(2).hangs = call -> call.startsWith("prepare");
+        CompletableFuture<Deployment> result = cluster.submit(install(ONE));
+
+        cluster.replace(1, Node::attach);
+        attached.get(2).close();
+        assertEquals(List.of(Step.HEALTHY, Step.HEALTHY, Step.LEFT), steps(cluster.settled(result)));
+    }
+
+    @Test
+    void a_founder_restores_its_features_and_a_joiner_with_newer_ones_replaces_them() {
+        installOne();
+        var older = cluster.node(0).disk;
+        cluster.submit(update(TWO)).join();
+        var newer = cluster.node(0).disk;
+
+        cluster = new Cluster(1);
+        cluster.node(0).disk = older;
+        cluster.node(0).attach();
+        cluster.settle();
+        assertAllRun(RUNS_ONE);
+
+        Node joiner = cluster.join();
+        joiner.disk = newer;
+        cluster.node(0).fails = call -> call.startsWith("start");
+        joiner.attach();
+        cluster.tick(3);
+        assertEquals(newer, joiner.disk, "a failed restore must not cost the only copy");
+        assertTrue(joiner.features().whyNotReady().orElseThrow().contains("m0: no start"));
+
+        cluster.node(0).fails = call -> false;
+        cluster.tick(10);
+        assertAllRun(RUNS_TWO);
+    }
+
+    @Test
+    void after_a_deployment_a_joiner_adopts_the_features_of_the_group_whatever_it_has_stored() {
+        installOne();
+        cluster.submit(update(TWO)).join();
+        var newer = cluster.node(0).disk;
+
+        cluster = Cluster.ready(1);
+        installOne();
+        Node joiner = cluster.join();
+        joiner.disk = newer;
+        joiner.attach();
+        cluster.settle();
+        assertAllRun(RUNS_ONE);
+    }
+
+    @Test
+    void one_member_that_does_not_accept_the_submitter_as_an_operator_prevents_the_change() {
+        cluster.node(2).operators = member -> member.name().equals("m2");
+        assertTrue(done(cluster.submit(install(ONE))).reason().startsWith("m2: 'm0' is not in security.operators"));
+        assertFalse(cluster.calls.contains("m2 prepare " + RUNS_ONE));
+
+        cluster.node(0).operators = cluster.node(2).operators;
+        assertRejected(FeatureError.NOT_ALLOWED, cluster.submit(install(ONE)));
+    }
+
+    @Test
+    void in_an_unprotected_group_only_nodes_that_allow_it_run_features() {
+        cluster.security = "none";
+        assertRejected(FeatureError.NOT_ALLOWED, cluster.submit(install(ONE)));
+
+        cluster.allowsUnprotected = true;
+        cluster.replace(0, Node::attach);
+        assertTrue(done(cluster.submit(install(ONE))).reason().contains("security level none"));
+
+        cluster.crash(2);
+        cluster.crash(1);
+        installOne();
+        cluster.allowsUnprotected = false;
+        Node joiner = cluster.join();
+        joiner.attach();
+        cluster.settle();
+        assertEquals(List.of(), cluster.calls);
+        assertTrue(joiner.features().whyNotReady().orElseThrow().contains("security level none"));
+    }
+
+    @Test
+    void changes_that_cannot_begin_are_rejected() {
+        assertRejected(FeatureError.NOT_INSTALLED, cluster.submit(update(ONE)));
+        assertRejected(FeatureError.NOT_INSTALLED, cluster.submit(remove("shop")));
+        assertRejected(
+                FeatureError.NO_MEMBER_SELECTED, cluster.submit(install(ONE).where("role=wroker")));
+        cluster.limitBytes = JAR_BYTES;
+        cluster.replace(0, Node::attach);
+        installOne();
+        assertRejected(FeatureError.ALREADY_INSTALLED, cluster.submit(install(TWO)));
+        assertRejected(FeatureError.LIMIT, cluster.submit(update(TWO)));
+
+        cluster.node(1).hangs = call -> true;
+        var unused = cluster.submit(remove("shop"));
+        assertRejected(FeatureError.IN_PROGRESS, cluster.submit(remove("shop")));
+    }
+
+    private void installOne() {
+        assertTrue(done(cluster.submit(install(ONE))).succeeded());
+        cluster.calls.clear();
+    }
+
+    private void assertAllRun(String features) {
+        assertEquals(Collections.nCopies(cluster.nodes.size(), features), cluster.running());
+    }
+
+    private static void assertRejected(FeatureError error, CompletableFuture<Deployment> result) {
+        assertEquals(Optional.of(error), Outcome.of(result).getNow(null).rejection());
+    }
+
+    private Deployment done(CompletableFuture<Deployment> result) {
+        return cluster.settled(result);
+    }
+
+    private Deployment current() {
+        return cluster.node(0).features().current().orElseThrow();
+    }
+
+    private Deployment last() {
+        List<Deployment> history = cluster.node(0).features().history();
+        return history.get(history.size() - 1);
+    }
+
+    private static List<Step> steps(Deployment deployment) {
+        return deployment.members().stream().map(Deployment.MemberResult::step).toList();
+    }
+}
