@@ -38,6 +38,7 @@
     <module>itests/benchmarks</module>
     <module>distribution/launcher</module>
     <module>distribution/shell</module>
+    <module>distribution/deployer</module>
     <module>distribution/http</module>
     <module>distribution/scheduler</module>
     <module>distribution/metrics</module>
@@ -247,6 +248,26 @@
         <groupId>org.consort</groupId>
         <artifactId>consort-shell</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-deployer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.felix</groupId>
+        <artifactId>org.apache.felix.cm.json</artifactId>
+        <version>2.0.6</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.parsson</groupId>
+        <artifactId>jakarta.json</artifactId>
+        <version>1.1.7</version>
+      </dependency>
+      <dependency>
+        <groupId>org.osgi</groupId>
+        <artifactId>org.osgi.util.converter</artifactId>
+        <version>1.0.9</version>
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>

@@ -41,6 +41,7 @@
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>org.consort:*</include>
+        <include>org.apache.felix:org.apache.felix.healthcheck.api</include>
       </includes>
       <excludes>
         <exclude>org.consort:consort-launcher</exclude>
@@ -97,7 +98,6 @@
         <include>org.consort:consort-metrics</include>
         <include>io.prometheus:*</include>
         <include>com.google.code.findbugs:jsr305</include>
-        <include>org.apache.felix:org.apache.felix.healthcheck.api</include>
         <include>org.consort:consort-console</include>
         <include>com.fasterxml.jackson.core:jackson-core</include>
         <include>org.apache.felix:org.apache.felix.http.servlet-api</include>

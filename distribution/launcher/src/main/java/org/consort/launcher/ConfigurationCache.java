@@ -11,6 +11,9 @@ final class ConfigurationCache {
 
     private static final String FROM_FILE = "felix.fileinstall.filename=";
 
+    /** The deployer writes these again when the node has joined, if the group still has the feature. */
+    private static final String FROM_FEATURE = ".consort.feature.group=";
+
     /** The HTTP API writes this configuration once its access check is in place. A killed process leaves it behind. */
     private static final String OF_FELIX_HTTP = "service.pid=\"org.apache.felix.http\"";
 
@@ -18,7 +21,7 @@ final class ConfigurationCache {
 
     /**
      * Deletes those that came from files, which File Install reads again. Otherwise they would be in force until then, and forever if the file is
-     * gone or invalid. Also deletes that of Felix HTTP, which would open a port without an access check. Call it when the framework has locked the cache, and before bundles start.
+     * gone or invalid. Also deletes those of features, and that of Felix HTTP, which would open a port without an access check. Call it when the framework has locked the cache, and before bundles start.
      */
     static void dropDerived(Path bundleCache) throws IOException {
         try (Stream<Path> bundles = Files.list(bundleCache)) {
@@ -35,7 +38,9 @@ final class ConfigurationCache {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".config")).toList()) {
                 if (Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
-                        .anyMatch(line -> line.startsWith(FROM_FILE) || line.equals(OF_FELIX_HTTP))) {
+                        .anyMatch(line -> line.startsWith(FROM_FILE)
+                                || line.startsWith(FROM_FEATURE)
+                                || line.equals(OF_FELIX_HTTP))) {
                     Files.delete(file);
                 }
             }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.ServiceLoader;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
@@ -38,6 +39,7 @@ final class Container {
                 .newFramework(settings);
         init(framework);
         ConfigurationCache.dropDerived(Path.of(framework.getBundleContext().getProperty(Constants.FRAMEWORK_STORAGE)));
+        uninstallFeatures(framework.getBundleContext());
         writePid();
         answerProbes(framework.getBundleContext());
         new LogBridge(framework.getBundleContext()).open();
@@ -89,6 +91,18 @@ final class Container {
                     "cannot install the bundles in " + home.bundles() + ": " + e.getMessage()
                             + ". Each bundle may be present only once; if you have not changed the distribution, unpack it again",
                     e);
+        }
+    }
+
+    /**
+     * The deployer installs the bundles of features again when the node has joined. Until it has started, nothing would keep the container's
+     * bundles from being wired to them.
+     */
+    private static void uninstallFeatures(BundleContext context) throws BundleException {
+        for (Bundle bundle : context.getBundles()) {
+            if (bundle.getLocation().startsWith("feature:")) {
+                bundle.uninstall();
+            }
         }
     }
 

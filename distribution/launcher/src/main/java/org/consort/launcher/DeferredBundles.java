@@ -43,9 +43,9 @@ final class DeferredBundles implements Runnable {
                 .registerService(Runnable.class, this, new Hashtable<>(Map.of("consort.start", "late")));
     }
 
-    /** Starts the bundles, and returns when they have started. Later calls do nothing. */
+    /** Starts the bundles, and returns when they have started. Later calls wait for the first, and do nothing. Any thread. */
     @Override
-    public void run() {
+    public synchronized void run() {
         FrameworkStartLevel levels = framework.adapt(FrameworkStartLevel.class);
         if (levels.getStartLevel() >= LAST_LEVEL) {
             return;

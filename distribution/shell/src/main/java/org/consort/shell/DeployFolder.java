@@ -118,6 +118,10 @@ public final class DeployFolder implements ArtifactInstaller {
             throw new IOException("it is version " + header.version() + " of bundle " + header.name()
                     + ", older than the installed version " + present.get().getVersion());
         }
+        if (present.isEmpty() && isInFeature(header.name())) {
+            throw new IOException(
+                    "bundle " + header.name() + " belongs to a feature, so update or remove that feature");
+        }
         new ResolveCheck(context).resolve(jar, header);
         if (present.isPresent()) {
             replace(present.get(), jar, deployed ? Optional.of(copy) : original(present.get()));
@@ -207,8 +211,13 @@ public final class DeployFolder implements ArtifactInstaller {
 
     private Optional<Bundle> find(String name) {
         return Stream.of(context.getBundles())
-                .filter(bundle -> name.equals(bundle.getSymbolicName()))
+                .filter(bundle -> name.equals(bundle.getSymbolicName()) && !ForeignBundles.isOfFeature(bundle))
                 .findFirst();
+    }
+
+    private boolean isInFeature(String name) {
+        return Stream.of(context.getBundles())
+                .anyMatch(bundle -> name.equals(bundle.getSymbolicName()) && ForeignBundles.isOfFeature(bundle));
     }
 
     /** Records which bundle a file contains, or deletes the record. Returns the previous record. */

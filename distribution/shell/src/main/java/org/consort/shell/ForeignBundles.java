@@ -25,13 +25,18 @@ final class ForeignBundles {
     List<Problems.Problem> problems() {
         List<Problems.Problem> found = new ArrayList<>();
         for (Bundle bundle : context.getBundles()) {
-            if (bundle.getState() == Bundle.INSTALLED && isDue(bundle)) {
+            if (bundle.getState() == Bundle.INSTALLED && isDue(bundle) && !isOfFeature(bundle)) {
                 found.add(new Problems.Problem(unresolved(bundle), false));
             } else if (bundle.getState() == Bundle.ACTIVE) {
                 unoffered(bundle).ifPresent(text -> found.add(new Problems.Problem(text, false)));
             }
         }
         return found;
+    }
+
+    /** The deployer keeps such a bundle unresolved while it is not in use, and reports its problems. It provides nothing to other bundles. */
+    static boolean isOfFeature(Bundle bundle) {
+        return bundle.getLocation().startsWith("feature:");
     }
 
     /** Bundles of later start levels are not started yet, and may never be. */

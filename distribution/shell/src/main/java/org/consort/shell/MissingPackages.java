@@ -24,7 +24,7 @@ final class MissingPackages {
     MissingPackages(BundleContext context) {
         for (Bundle bundle : context.getBundles()) {
             BundleRevision revision = bundle.adapt(BundleRevision.class);
-            if (revision != null) {
+            if (revision != null && !ForeignBundles.isOfFeature(bundle)) {
                 there.addAll(revision.getDeclaredCapabilities(null));
             }
         }

@@ -1,0 +1,216 @@
+package org.consort.deployer;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.consort.feature.BundleArtifact;
+import org.consort.feature.FeatureArchive;
+import org.consort.feature.FeatureDefinition;
+import org.consort.feature.FeatureReader;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+/** Reads a feature from a JSON document or a ZIP file, and collects its jars in memory. */
+@Component(service = FeatureReader.class)
+public final class ArchiveReader implements FeatureReader {
+
+    private static final String DOCUMENT = "feature.json";
+    private static final int MAX_JSON_BYTES = 3 * FeatureDefinition.MAX_JSON_CHARS;
+    private static final int MAX_ZIP_ENTRIES = 4 * FeatureDefinition.MAX_BUNDLES;
+
+    /** The files next to a document. */
+    private interface Folder {
+        Optional<byte[]> read(String path) throws IOException;
+    }
+
+    /** The repositories of the node's configuration. */
+    interface Repositories {
+        List<URI> list() throws IOException;
+    }
+
+    private final Repositories configured;
+    private final long limitBytes;
+
+    /** Uses the node's settings. */
+    @Activate
+    public ArchiveReader(BundleContext context, @Reference ConfigurationAdmin admin) {
+        this(
+                () -> DeployerSettings.read(admin, context).repositories(),
+                Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 4));
+    }
+
+    ArchiveReader(Repositories configured, long limitBytes) {
+        this.configured = configured;
+        this.limitBytes = limitBytes;
+    }
+
+    @Override
+    public FeatureArchive read(Path file, List<URI> repositories, Consumer<String> progress) throws IOException {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new IOException(file + " is not a file that the node can read: check its path and permissions");
+        }
+        Path absolute = file.toAbsolutePath();
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(
+                    file.toString(),
+                    in,
+                    path -> readFile(absolute.resolveSibling(path)),
+                    maven(repositories, progress));
+        }
+    }
+
+    @Override
+    public FeatureArchive read(InputStream content, Consumer<String> progress) throws IOException {
+        return read(DOCUMENT, content, path -> Optional.empty(), maven(List.of(), progress));
+    }
+
+    /** Reads a jar, if the file exists. */
+    static Optional<byte[]> readFile(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            return Optional.empty();
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return Optional.of(readAll(file.toString(), in, BundleArtifact.MAX_BYTES));
+        }
+    }
+
+    private MavenRepositories maven(List<URI> first, Consumer<String> progress) throws IOException {
+        try {
+            return new MavenRepositories(
+                    Stream.concat(first.stream(), configured.list().stream())
+                            .map(MavenRepositories::check)
+                            .toList(),
+                    progress);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private FeatureArchive read(String source, InputStream content, Folder folder, MavenRepositories maven)
+            throws IOException {
+        BufferedInputStream in = new BufferedInputStream(content);
+        in.mark(2);
+        boolean isZip = in.read() == 'P' && in.read() == 'K';
+        in.reset();
+        try {
+            if (!isZip) {
+                return collect(source, readAll(source, in, MAX_JSON_BYTES), folder, maven);
+            }
+            Map<String, byte[]> files = unzip(in);
+            byte[] json = files.get(DOCUMENT);
+            if (json == null) {
+                throw new IOException(
+                        "the ZIP file has no " + DOCUMENT + ": put the document at its top level, under that name");
+            }
+            return collect(DOCUMENT, json, path -> Optional.ofNullable(files.get(path)), maven);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(source + ": " + e.getMessage(), e);
+        }
+    }
+
+    private FeatureArchive collect(String source, byte[] bytes, Folder folder, MavenRepositories maven)
+            throws IOException {
+        String json = decode(bytes);
+        FeatureDocument document = FeatureDocument.parse(source, json);
+        FeatureArchive.Builder archive = FeatureArchive.builder(document.id(), json);
+        long totalBytes = 0;
+        for (FeatureDocument.BundleEntry bundle : document.bundles()) {
+            byte[] jar = find(bundle, folder, maven);
+            totalBytes = checkTotal(totalBytes + jar.length);
+            archive.bundle(bundle.id(), jar);
+        }
+        return archive.build();
+    }
+
+    private static byte[] find(FeatureDocument.BundleEntry bundle, Folder folder, MavenRepositories maven)
+            throws IOException {
+        String name = bundle.file().orElse(MavenRepositories.fileName(bundle.id()));
+        Optional<byte[]> jar = folder.read(relative(name));
+        String missing = "bundle " + bundle.id() + " was not found: there is no file " + name + " next to the document";
+        if (jar.isPresent()) {
+            return jar.get();
+        } else if (bundle.file().isPresent()) {
+            throw new IllegalArgumentException(missing + ". Correct its 'file', or send both in a ZIP file");
+        }
+        return maven.find(bundle.id())
+                .orElseThrow(() -> new IllegalArgumentException(
+                        missing + ", and it is not in the repositories " + maven + ". Check its coordinates"));
+    }
+
+    /** The stream is not closed, because it belongs to the caller. */
+    private Map<String, byte[]> unzip(InputStream in) throws IOException {
+        Map<String, byte[]> files = new HashMap<>();
+        ZipInputStream zip = new ZipInputStream(in);
+        long totalBytes = 0;
+        for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+            byte[] file = readAll(entry.getName(), zip, (int) Math.min(BundleArtifact.MAX_BYTES, limitBytes));
+            totalBytes = checkTotal(totalBytes + file.length);
+            if (files.put(relative(entry.getName()), file) != null || files.size() > MAX_ZIP_ENTRIES) {
+                throw new IOException("the ZIP file has a duplicate entry, or more than " + MAX_ZIP_ENTRIES
+                        + " entries: include only the document and its jars");
+            }
+        }
+        return files;
+    }
+
+    private long checkTotal(long bytes) {
+        if (bytes > limitBytes) {
+            throw new IllegalArgumentException("the feature has more than " + limitBytes
+                    + " bytes, which is the limit of this node (a quarter of its heap, at most 512 MiB)");
+        }
+        return bytes;
+    }
+
+    private static String relative(String path) {
+        if (path.startsWith("/")
+                || path.contains("\\")
+                || path.contains(":")
+                || List.of(path.split("/", -1)).contains("..")) {
+            throw new IllegalArgumentException(
+                    "the path '" + path
+                            + "' is not allowed: use a relative path with '/' and without '..', in the document's folder or below it");
+        }
+        return path.replaceFirst("^\\./", "");
+    }
+
+    private static byte[] readAll(String name, InputStream in, int limitBytes) throws IOException {
+        byte[] bytes = in.readNBytes(limitBytes + 1);
+        if (bytes.length > limitBytes) {
+            throw new IOException(name + " has more than " + limitBytes + " bytes: check that it is the right file");
+        }
+        return bytes;
+    }
+
+    private static String decode(byte[] bytes) {
+        try {
+            String json = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            if (json.length() > FeatureDefinition.MAX_JSON_CHARS) {
+                throw new IllegalArgumentException(
+                        "it has more than " + FeatureDefinition.MAX_JSON_CHARS + " characters: split the feature");
+            }
+            return json.replaceFirst("^\ufeff", "");
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("it is not UTF-8: save it as UTF-8", e);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package org.consort.deployer;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.framework.Bundle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the code of features, each call on a thread of its own. A call is interrupted at its deadline. If it still does not return, its
+ * thread is abandoned, and its bundle is quarantined until it does. Felix holds that bundle's lock during the call, so any other operation
+ * on the bundle would block, and a refresh would do so while holding the lock of the whole framework.
+ */
+final class BundleCalls {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BundleCalls.class);
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private final Set<Bundle> quarantined = ConcurrentHashMap.newKeySet();
+    private final Runnable onRelease;
+
+    /** Calls the listener when a bundle has left the quarantine, on any thread. */
+    BundleCalls(Runnable onRelease) {
+        this.onRelease = onRelease;
+    }
+
+    static String name(Bundle bundle) {
+        return "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion();
+    }
+
+    Set<Bundle> quarantined() {
+        return Set.copyOf(quarantined);
+    }
+
+    /** Starts a bundle until the framework stops. Ignores a lazy activation policy, so that a failing activator fails the deployment. */
+    void start(Bundle bundle, Deadline deadline) {
+        change(bundle, "start", deadline, () -> {
+            bundle.start(Bundle.START_TRANSIENT);
+            return bundle;
+        });
+    }
+
+    void stop(Bundle bundle, Deadline deadline) {
+        change(bundle, "stop", deadline, () -> {
+            bundle.stop(Bundle.STOP_TRANSIENT);
+            return bundle;
+        });
+    }
+
+    /** Calls code that holds no lock of the framework, such as a health check. */
+    static <T> T call(String what, Deadline deadline, Callable<T> code) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Thread thread = spawn(code, result);
+        if (!deadline.await(result, what)) {
+            thread.interrupt();
+            throw new DeploymentException(what + " did not return in time");
+        }
+        return outcome(result, what + " failed");
+    }
+
+    private void change(Bundle bundle, String verb, Deadline deadline, Callable<Bundle> code) {
+        deadline.check(verb + " " + name(bundle));
+        CompletableFuture<Bundle> result = new CompletableFuture<>();
+        Thread thread = spawn(code, result);
+        if (deadline.await(result, name(bundle) + " to " + verb)) {
+            outcome(result, name(bundle) + " failed to " + verb);
+            return;
+        }
+        StackTraceElement[] stack = thread.getStackTrace();
+        thread.interrupt();
+        DeploymentException failure = new DeploymentException(name(bundle) + " did not " + verb
+                + " in time: its activator or one of its components blocks. Correct it, or use a longer timeout");
+        failure.setStackTrace(stack);
+        if (!Deadline.after(GRACE).await(result, name(bundle))) {
+            LOG.error(
+                    "{} blocks and ignores interrupts. It is quarantined until it returns or the node restarts",
+                    name(bundle),
+                    failure);
+            quarantined.add(bundle);
+            var unused = result.whenComplete((returned, thrown) -> release(bundle));
+        }
+        throw failure;
+    }
+
+    private void release(Bundle bundle) {
+        LOG.info("{} has returned, and leaves the quarantine", name(bundle));
+        quarantined.remove(bundle);
+        onRelease.run();
+    }
+
+    private static <T> Thread spawn(Callable<T> code, CompletableFuture<T> result) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        result.complete(code.call());
+                    } catch (Throwable e) {
+                        result.completeExceptionally(e);
+                    }
+                },
+                "consort-feature-call");
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+
+    private static <T> T outcome(CompletableFuture<T> result, String failed) {
+        try {
+            return result.join();
+        } catch (CompletionException | CancellationException e) {
+            throw new DeploymentException(failed, e);
+        }
+    }
+}

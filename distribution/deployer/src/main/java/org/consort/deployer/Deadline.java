@@ -1,0 +1,101 @@
+package org.consort.deployer;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Limits the waits of a task: they end at its timeout, or when it is cancelled. */
+final class Deadline {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Deadline.class);
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A step that begins just before the deadline still gets this long, so that it is not mistaken for one that blocks. */
+    private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long POLL_MILLIS = 25;
+
+    private final long endNanos;
+    private final CompletableFuture<?> task;
+
+    /** Starts the clock. The task is cancelled when its future completes. */
+    Deadline(Duration timeout, CompletableFuture<?> task) {
+        this.endNanos = System.nanoTime() + timeout.toNanos();
+        this.task = task;
+    }
+
+    /** A deadline that can't be cancelled. */
+    static Deadline after(Duration timeout) {
+        return new Deadline(timeout, new CompletableFuture<>());
+    }
+
+    /** A deadline after half of the remaining time, for a step whose failure must leave time for the next ones. */
+    Deadline half() {
+        return new Deadline(Duration.ofNanos(remainingNanos() / 2), task);
+    }
+
+    /** Throws if the task must not begin another step. */
+    void check(String step) {
+        if (isOver()) {
+            throw new DeploymentException("there was no time left to " + step + ": use a longer timeout");
+        }
+    }
+
+    /** Waits for a step, and logs its progress. Returns whether it has completed, normally or not. */
+    boolean await(CompletableFuture<?> step, String what) {
+        long began = System.nanoTime();
+        long limit = Math.max(remainingNanos(), MIN_WAIT_NANOS);
+        CompletableFuture<?> either = CompletableFuture.anyOf(step, task);
+        for (long left = limit; left > 0; left = limit - (System.nanoTime() - began)) {
+            if (completes(either, Math.min(left, PROGRESS_NANOS))) {
+                break;
+            } else if (left > PROGRESS_NANOS) {
+                LOG.info("still waiting for {}", what);
+            }
+        }
+        return step.isDone();
+    }
+
+    /** Repeats a check until it finds no problem. Throws the last problem at the deadline. */
+    void poll(Supplier<Optional<String>> check) {
+        long logged = System.nanoTime();
+        for (Optional<String> problem = check.get(); problem.isPresent(); problem = check.get()) {
+            completes(task, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            if (isOver()) {
+                throw new DeploymentException(problem.get());
+            } else if (System.nanoTime() - logged > PROGRESS_NANOS) {
+                LOG.info("still waiting, because {}", problem.get());
+                logged = System.nanoTime();
+            }
+        }
+    }
+
+    private boolean isOver() {
+        return task.isDone() || remainingNanos() <= 0;
+    }
+
+    private long remainingNanos() {
+        return endNanos - System.nanoTime();
+    }
+
+    private static boolean completes(CompletableFuture<?> future, long nanos) {
+        try {
+            future.get(nanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (ExecutionException | CancellationException e) {
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            // Felix interrupts a thread to break a deadlock. The flag would make the next task fail, too.
+            throw new DeploymentException("the deployer was interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package org.consort.deployer;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.Registration;
+import org.consort.feature.Features;
+import org.consort.spi.feature.FeatureBackend;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.resolver.Resolver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Attaches a runtime to each group of this node that has the model {@code features}. */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = DeployerSettings.PID)
+public final class Deployer {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Deployer.class);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Container container;
+
+    /** By group name. A runtime outlives its group, because it may still have quarantined bundles. */
+    private final Map<String, FrameworkRuntime> runtimes = new HashMap<>();
+
+    private final Map<Group, Registration> attached = new HashMap<>();
+
+    /** Registers the framework hooks. */
+    @Activate
+    public Deployer(
+            BundleContext context,
+            @Reference ConfigurationAdmin admin,
+            @Reference ServiceComponentRuntime components,
+            @Reference Resolver resolver) {
+        this.container =
+                new Container(context, new FeatureHooks(context), admin, new Health(context, components), resolver);
+    }
+
+    /** Keeps the features running when the settings change. Each task reads the current ones. */
+    @Modified
+    public void modified() {}
+
+    /** Lets a group deploy features at this node. */
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public synchronized void addGroup(Group group) {
+        FeatureBackend backend;
+        try {
+            backend = (FeatureBackend) group.get(Features.class);
+        } catch (IllegalArgumentException e) {
+            LOG.debug("group={} has no features: {}", group.name(), e.getMessage());
+            return;
+        }
+        FrameworkRuntime runtime =
+                runtimes.computeIfAbsent(group.name(), name -> new FrameworkRuntime(container, group));
+        runtime.use(group);
+        attached.put(group, backend.attach(runtime));
+    }
+
+    /** Stops a group's features, without waiting for them. */
+    public synchronized void removeGroup(Group group) {
+        Registration registration = attached.remove(group);
+        FrameworkRuntime runtime = runtimes.get(group.name());
+        if (registration != null && runtime != null) {
+            registration.close();
+            var unused = runtime.stop();
+        }
+    }
+
+    /** Stops all features, and waits for them, because the hooks must outlive them. */
+    @Deactivate
+    public synchronized void close() {
+        attached.values().forEach(Registration::close);
+        attached.clear();
+        CompletableFuture<?>[] stopped =
+                runtimes.values().stream().map(FrameworkRuntime::stop).toArray(CompletableFuture<?>[]::new);
+        Deadline.after(STOP_TIMEOUT).await(CompletableFuture.allOf(stopped), "the features to stop");
+        container.hooks().close();
+    }
+}

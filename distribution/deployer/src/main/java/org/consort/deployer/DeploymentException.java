@@ -1,0 +1,25 @@
+package org.consort.deployer;
+
+/** A task has failed at this member. The message is for operators. */
+final class DeploymentException extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+    private static final int MAX_CAUSES = 8;
+
+    DeploymentException(String message) {
+        super(message);
+    }
+
+    DeploymentException(String what, Throwable cause) {
+        super(what + ": " + describe(cause), cause);
+    }
+
+    /** Describes the root cause in one line. The exceptions around it come from the framework, and add nothing. */
+    private static String describe(Throwable failure) {
+        Throwable root = failure;
+        for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
+            root = root.getCause();
+        }
+        return root.toString().replaceAll("\\s+", " ");
+    }
+}

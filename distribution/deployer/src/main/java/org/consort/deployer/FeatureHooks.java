@@ -1,0 +1,101 @@
+package org.consort.deployer;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.hooks.bundle.CollisionHook;
+import org.osgi.framework.hooks.resolver.ResolverHook;
+import org.osgi.framework.hooks.resolver.ResolverHookFactory;
+import org.osgi.framework.namespace.HostNamespace;
+import org.osgi.framework.wiring.BundleCapability;
+import org.osgi.framework.wiring.BundleRequirement;
+import org.osgi.framework.wiring.BundleRevision;
+
+/**
+ * Isolates the bundles of features. A feature's bundle is hidden until its group shows it: it can't be resolved, and provides nothing. A
+ * shown bundle provides capabilities only to the shown bundles of its own group. So no other bundle ever depends on a feature, and
+ * refreshing a feature never restarts one. Thread-safe.
+ */
+final class FeatureHooks implements ResolverHook, CollisionHook {
+
+    /** The locations of feature bundles are {@code feature:GROUP/SHA256}. The launcher and the shell know this prefix, too. */
+    private static final String SCHEME = "feature:";
+
+    private final Map<String, Set<Bundle>> shown = new ConcurrentHashMap<>();
+    private final Bundle deployer;
+    private final List<ServiceRegistration<?>> registrations;
+
+    /** Registers the hooks. */
+    FeatureHooks(BundleContext context) {
+        this.deployer = context.getBundle();
+        this.registrations = List.of(
+                context.registerService(ResolverHookFactory.class, (ResolverHookFactory) triggers -> this, null),
+                context.registerService(CollisionHook.class, this, null));
+    }
+
+    void close() {
+        registrations.forEach(ServiceRegistration::unregister);
+    }
+
+    static String locationPrefix(String group) {
+        return SCHEME + group + "/";
+    }
+
+    static boolean isFeature(Bundle bundle) {
+        return bundle.getLocation().startsWith(SCHEME);
+    }
+
+    /** Shows exactly these bundles of a group. */
+    void show(String group, Collection<Bundle> bundles) {
+        shown.put(group, Set.copyOf(bundles));
+    }
+
+    @Override
+    public void filterResolvable(Collection<BundleRevision> candidates) {
+        candidates.removeIf(each -> !isVisible(each.getBundle(), each.getBundle()));
+    }
+
+    @Override
+    public void filterMatches(BundleRequirement requirement, Collection<BundleCapability> candidates) {
+        Bundle requirer = requirement.getRevision().getBundle();
+        candidates.removeIf(
+                each -> !isVisible(each.getRevision().getBundle(), requirer) || attachesToContainer(requirement, each));
+    }
+
+    /** Whether this wire would make a feature's fragment part of a bundle that is not a feature's. */
+    static boolean attachesToContainer(BundleRequirement requirement, BundleCapability capability) {
+        return requirement.getNamespace().equals(HostNamespace.HOST_NAMESPACE)
+                && isFeature(requirement.getRevision().getBundle())
+                && !isFeature(capability.getRevision().getBundle());
+    }
+
+    @Override
+    public void filterSingletonCollisions(BundleCapability singleton, Collection<BundleCapability> candidates) {
+        Bundle one = singleton.getRevision().getBundle();
+        candidates.removeIf(each -> {
+            Bundle other = each.getRevision().getBundle();
+            return !isVisible(one, other) || !isVisible(other, one);
+        });
+    }
+
+    @Override
+    public void end() {}
+
+    /** Two builds of a snapshot have the same name and version, and both are installed during an update. */
+    @Override
+    public void filterCollisions(int operation, Bundle installer, Collection<Bundle> candidates) {
+        if (operation == INSTALLING && installer.equals(deployer)) {
+            candidates.removeIf(FeatureHooks::isFeature);
+        }
+    }
+
+    private boolean isVisible(Bundle provider, Bundle requirer) {
+        return !isFeature(provider)
+                || shown.values().stream().anyMatch(group -> group.contains(provider) && group.contains(requirer));
+    }
+}

@@ -1,0 +1,227 @@
+package org.consort.deployer;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.consort.Group;
+import org.consort.feature.FeatureDefinition;
+import org.consort.spi.feature.FeatureRuntime;
+import org.consort.spi.feature.FeatureTask;
+import org.consort.spi.feature.StoredFeatures;
+import org.osgi.framework.Bundle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the features of one group. Each task compares the framework with the state to reach, so it works after any failure. */
+final class FrameworkRuntime implements FeatureRuntime {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FrameworkRuntime.class);
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+    private static final int MAX_QUEUED_TASKS = 1024;
+
+    private interface Step<T> {
+        T run(Deadline deadline) throws IOException;
+    }
+
+    private interface Action {
+        void run(Deadline deadline) throws IOException;
+    }
+
+    private final Container container;
+    private final String name;
+    private final FeatureStore store;
+    private final BundleCalls calls = new BundleCalls(this::cleanUp);
+    private final FeatureBundles bundles;
+    private final FeatureConfigurations configurations;
+    private final ThreadPoolExecutor executor;
+    private final Set<CompletableFuture<?>> tasks = ConcurrentHashMap.newKeySet();
+
+    /** The bundles that were started since the last commit. Their replicas may not be ready yet. */
+    private final Set<Bundle> started = new HashSet<>();
+
+    private volatile Group group;
+    private Plan committed = Plan.EMPTY;
+    private Plan configured = Plan.EMPTY;
+
+    FrameworkRuntime(Container container, Group group) {
+        this.container = container;
+        this.group = group;
+        this.name = group.name();
+        this.store = new FeatureStore(container.folder(name));
+        this.bundles = new FeatureBundles(container.context(), container.hooks(), name, calls);
+        this.configurations = new FeatureConfigurations(container.admin(), name);
+        this.executor = new ThreadPoolExecutor(
+                0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED_TASKS), code -> {
+                    Thread thread = new Thread(code, "consort-features-" + group.name());
+                    thread.setDaemon(true);
+                    return thread;
+                });
+    }
+
+    /** Continues with the next group of the same name. Its tasks run after those of the previous one. */
+    void use(Group next) {
+        group = next;
+    }
+
+    @Override
+    public CompletableFuture<Optional<StoredFeatures>> storedAfter(long revision) {
+        return submit(CLEANUP_TIMEOUT, deadline -> store.readAfter(revision));
+    }
+
+    @Override
+    public CompletableFuture<Integer> prepare(FeatureTask task) {
+        return submit(task.timeout(), deadline -> {
+            for (FeatureDefinition feature : task.all().features()) {
+                FeatureDocument.of(feature);
+            }
+            store.prepare(task);
+            Plan plan = plan(task, deadline);
+            List<Bundle> target = bundles.install(plan.jars());
+            new TrialResolution(container.bundles(), target).check(container.resolver());
+            Set<Bundle> affected = new HashSet<>(bundles.affectedBy(target));
+            affected.addAll(bundles.install(plan.reconfiguredSince(configured)));
+            return new Replicas(group).primaries(affected);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> start(FeatureTask task) {
+        return execute(task.timeout(), deadline -> {
+            store.prepare(task);
+            Plan plan = plan(task, deadline);
+            for (Bundle bundle : switchTo(plan, deadline)) {
+                calls.start(bundle, deadline);
+            }
+            List<Bundle> changed = bundles.install(plan.changedSince(committed));
+            Replicas replicas = new Replicas(group);
+            deadline.poll(() -> container.health().problem(changed, deadline).or(() -> replicas.problem(started)));
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(FeatureTask task) {
+        return execute(task.timeout(), deadline -> {
+            store.commit(task);
+            store.retain(task.all());
+            Plan plan = plan(task, deadline);
+            committed = plan;
+            List<Bundle> stopped = switchTo(plan, deadline);
+            bundles.retainShown(deadline);
+            startAll(stopped, deadline);
+            Replicas replicas = new Replicas(group);
+            deadline.poll(() -> replicas.problem(started));
+            started.clear();
+        });
+    }
+
+    /** Cancels all tasks, and removes the features from the framework. They stay on disk. */
+    CompletableFuture<Void> stop() {
+        tasks.forEach(task -> task.cancel(false));
+        if (container.isStopping()) {
+            // The framework stops the bundles, and the launcher removes them at the next start.
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> stopped = execute(CLEANUP_TIMEOUT, deadline -> {
+            committed = Plan.EMPTY;
+            switchTo(Plan.EMPTY, deadline);
+            bundles.retainShown(deadline);
+            started.clear();
+        });
+        tasks.remove(stopped);
+        return stopped;
+    }
+
+    private void cleanUp() {
+        var unused = execute(CLEANUP_TIMEOUT, deadline -> {
+            bundles.uninstallUnusable(deadline);
+        });
+    }
+
+    private Plan plan(FeatureTask task, Deadline deadline) throws IOException {
+        if (task.selected().isEmpty()) {
+            return Plan.EMPTY;
+        }
+        container.awaitStarted(deadline);
+        Optional<JarSignatures> signatures =
+                DeployerSettings.read(container.admin(), container.context()).signatures();
+        Plan plan = Plan.of(task.selected(), store, container.bundles(), signatures);
+        configurations.check(plan.configurations());
+        return plan;
+    }
+
+    /** Stops what must not run, and applies the configurations. Returns the bundles to start. */
+    private List<Bundle> switchTo(Plan plan, Deadline deadline) throws IOException {
+        bundles.replace(plan.jars(), bundles.install(plan.reconfiguredSince(configured)), deadline);
+        configurations.apply(plan.configurations());
+        configured = plan;
+        List<Bundle> stopped = bundles.resolve();
+        started.addAll(stopped);
+        return stopped;
+    }
+
+    /** The decision is final, so one bundle that fails must not keep the others from running. */
+    private void startAll(List<Bundle> stopped, Deadline deadline) {
+        List<DeploymentException> failures = new ArrayList<>();
+        for (Bundle bundle : stopped) {
+            try {
+                calls.start(bundle, deadline);
+            } catch (DeploymentException e) {
+                failures.add(e);
+            }
+        }
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.get(0)::addSuppressed);
+            throw failures.get(0);
+        }
+    }
+
+    @SuppressWarnings("NullAway") // The only value of Void is null.
+    private CompletableFuture<Void> execute(Duration timeout, Action action) {
+        return submit(timeout, deadline -> {
+            action.run(deadline);
+            return null;
+        });
+    }
+
+    private <T> CompletableFuture<T> submit(Duration timeout, Step<T> step) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        tasks.add(result);
+        try {
+            executor.execute(() -> run(step, new Deadline(timeout, result), result));
+        } catch (RejectedExecutionException e) {
+            tasks.remove(result);
+            result.completeExceptionally(
+                    new DeploymentException("too many tasks are waiting at this node: see its log"));
+        }
+        return result;
+    }
+
+    private <T> void run(Step<T> step, Deadline deadline, CompletableFuture<T> result) {
+        try {
+            if (!result.isDone()) {
+                result.complete(step.run(deadline));
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            // The messages of the JDK's own exceptions mean little without their type.
+            boolean explained = e instanceof DeploymentException
+                    || e instanceof IllegalArgumentException
+                    || e.getClass() == IOException.class;
+            Throwable failure = explained ? e : new DeploymentException("the features can't be deployed", e);
+            if (result.completeExceptionally(failure)) {
+                LOG.warn("group={} {}", name, failure.getMessage(), failure.getCause());
+            }
+        } finally {
+            tasks.remove(result);
+        }
+    }
+}
