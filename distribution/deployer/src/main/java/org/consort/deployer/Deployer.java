@@ -1,9 +1,9 @@
 package org.consort.deployer;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.feature.Features;
@@ -35,9 +35,9 @@ public final class Deployer {
     private final Container container;
 
     /** By group name. A runtime outlives its group, because it may still have quarantined bundles. */
-    private final Map<String, FrameworkRuntime> runtimes = new HashMap<>();
+    private final Map<String, FrameworkRuntime> runtimes = new ConcurrentHashMap<>();
 
-    private final Map<Group, Registration> attached = new HashMap<>();
+    private final Map<Group, Registration> attached = new ConcurrentHashMap<>();
 
     /** Registers the framework hooks. */
     @Activate
@@ -56,7 +56,7 @@ public final class Deployer {
 
     /** Lets a group deploy features at this node. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public synchronized void addGroup(Group group) {
+    public void addGroup(Group group) {
         FeatureBackend backend;
         try {
             backend = (FeatureBackend) group.get(Features.class);
@@ -71,7 +71,7 @@ public final class Deployer {
     }
 
     /** Stops a group's features, without waiting for them. */
-    public synchronized void removeGroup(Group group) {
+    public void removeGroup(Group group) {
         Registration registration = attached.remove(group);
         FrameworkRuntime runtime = runtimes.get(group.name());
         if (registration != null && runtime != null) {
@@ -82,7 +82,7 @@ public final class Deployer {
 
     /** Stops all features, and waits for them, because the hooks must outlive them. */
     @Deactivate
-    public synchronized void close() {
+    public void close() {
         attached.values().forEach(Registration::close);
         attached.clear();
         CompletableFuture<?>[] stopped =

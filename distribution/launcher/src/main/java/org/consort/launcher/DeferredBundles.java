@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.osgi.framework.Constants;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
@@ -25,6 +27,7 @@ final class DeferredBundles implements Runnable {
 
     private final Framework framework;
     private final Installation installation;
+    private final Lock lock = new ReentrantLock();
 
     DeferredBundles(Framework framework, Installation installation) {
         this.framework = framework;
@@ -45,7 +48,16 @@ final class DeferredBundles implements Runnable {
 
     /** Starts the bundles, and returns when they have started. Later calls wait for the first, and do nothing. Any thread. */
     @Override
-    public synchronized void run() {
+    public void run() {
+        lock.lock();
+        try {
+            start();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void start() {
         FrameworkStartLevel levels = framework.adapt(FrameworkStartLevel.class);
         if (levels.getStartLevel() >= LAST_LEVEL) {
             return;
