@@ -114,6 +114,21 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-links</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-views</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-features</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-services</artifactId>
       <scope>test</scope>
     </dependency>
@@ -137,12 +152,44 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Copies that an earlier build made would hide newer versions of the libraries. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>copies</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.outputDirectory}</directory>
+                  <includes>
+                    <include>jakarta/**</include>
+                    <include>org/apache/**</include>
+                    <include>org/eclipse/**</include>
+                    <include>org/osgi/**</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
         <configuration>
           <!-- The JSON libraries are private, so that features can bring their own versions. -->
           <bnd><![CDATA[
 -conditionalpackage: jakarta.json.*, org.eclipse.parsson.*, org.apache.felix.cm.json.*, org.osgi.util.converter
+-includeresource: \
+  META-INF/parsson/=@jakarta.json-[0-9.]*.jar!/META-INF/*.md;flatten:=true, \
+  META-INF/cm.json/=@org.apache.felix.cm.json-[0-9.]*.jar!/META-INF/(LICENSE|NOTICE);flatten:=true, \
+  META-INF/converter/=@org.osgi.util.converter-[0-9.]*.jar!/META-INF/(LICENSE|NOTICE);flatten:=true
 Import-Package: !org.glassfish.*, *
 ]]></bnd>
         </configuration>

@@ -41,6 +41,11 @@ final class Deadline {
         return new Deadline(Duration.ofNanos(remainingNanos() / 2), task);
     }
 
+    /** A deadline that is this much later. */
+    Deadline plus(Duration extra) {
+        return new Deadline(extra.plusNanos(remainingNanos()), task);
+    }
+
     /** Throws if the task must not begin another step. */
     void check(String step) {
         if (isOver()) {

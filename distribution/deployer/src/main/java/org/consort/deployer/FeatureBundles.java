@@ -89,7 +89,9 @@ final class FeatureBundles {
     Set<Bundle> affectedBy(List<Bundle> target) {
         Set<Bundle> roots = new HashSet<>();
         for (Bundle bundle : all()) {
-            if (bundle.getState() != Bundle.INSTALLED && !target.contains(bundle)) {
+            // A hidden bundle can be resolved if all its requirements are optional, but then lacks their wires.
+            boolean stays = target.contains(bundle) && shown.contains(bundle);
+            if (bundle.getState() != Bundle.INSTALLED && !stays) {
                 roots.add(bundle);
             } else if (bundle.getState() == Bundle.INSTALLED && target.contains(bundle)) {
                 roots.addAll(resolvedHosts(bundle, target));
@@ -98,11 +100,16 @@ final class FeatureBundles {
         return roots.isEmpty() ? Set.of() : new HashSet<>(wiring.getDependencyClosure(roots));
     }
 
-    private List<Bundle> resolvedHosts(Bundle fragment, List<Bundle> target) {
-        return fragment.adapt(BundleRevision.class).getRequirements(HostNamespace.HOST_NAMESPACE).stream()
-                .flatMap(host -> wiring.findProviders(host).stream())
-                .map(host -> host.getRevision().getBundle())
-                .filter(host -> target.contains(host) && host.getState() != Bundle.INSTALLED)
+    private static List<Bundle> resolvedHosts(Bundle fragment, List<Bundle> target) {
+        return fragment.adapt(BundleRevision.class).getDeclaredRequirements(HostNamespace.HOST_NAMESPACE).stream()
+                .flatMap(wanted -> target.stream()
+                        .filter(host -> host.getState() != Bundle.INSTALLED)
+                        .filter(
+                                host -> host
+                                        .adapt(BundleRevision.class)
+                                        .getDeclaredCapabilities(HostNamespace.HOST_NAMESPACE)
+                                        .stream()
+                                        .anyMatch(wanted::matches)))
                 .toList();
     }
 

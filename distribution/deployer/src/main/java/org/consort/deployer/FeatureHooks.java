@@ -17,7 +17,7 @@ import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Isolates the bundles of features. A feature's bundle is hidden until its group shows it: it can't be resolved, and provides nothing. A
+ * Isolates the bundles of features. A feature's bundle is hidden until its group shows it: it gets no wires, and provides none. A
  * shown bundle provides capabilities only to the shown bundles of its own group. So no other bundle ever depends on a feature, and
  * refreshing a feature never restarts one. Thread-safe.
  */
@@ -55,16 +55,17 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
         shown.put(group, Set.copyOf(bundles));
     }
 
+    /** Must not remove anything: Felix 7.0.5 would then ignore the capabilities of all resolved bundles, too. */
     @Override
-    public void filterResolvable(Collection<BundleRevision> candidates) {
-        candidates.removeIf(each -> !isVisible(each.getBundle(), each.getBundle()));
-    }
+    public void filterResolvable(Collection<BundleRevision> candidates) {}
 
     @Override
     public void filterMatches(BundleRequirement requirement, Collection<BundleCapability> candidates) {
         Bundle requirer = requirement.getRevision().getBundle();
-        candidates.removeIf(
-                each -> !isVisible(each.getRevision().getBundle(), requirer) || attachesToContainer(requirement, each));
+        boolean hidden = !isVisible(requirer, requirer);
+        candidates.removeIf(each -> hidden
+                || !isVisible(each.getRevision().getBundle(), requirer)
+                || attachesToContainer(requirement, each));
     }
 
     /** Whether this wire would make a feature's fragment part of a bundle that is not a feature's. */

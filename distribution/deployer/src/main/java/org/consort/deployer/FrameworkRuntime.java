@@ -27,6 +27,10 @@ final class FrameworkRuntime implements FeatureRuntime {
 
     private static final Logger LOG = LoggerFactory.getLogger(FrameworkRuntime.class);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The time for the remaining bundles of a commit, after one has blocked until the deadline. */
+    private static final Duration OVERTIME = Duration.ofSeconds(3);
+
     private static final int MAX_QUEUED_TASKS = 1024;
 
     private interface Step<T> {
@@ -174,7 +178,7 @@ final class FrameworkRuntime implements FeatureRuntime {
         List<DeploymentException> failures = new ArrayList<>();
         for (Bundle bundle : stopped) {
             try {
-                calls.start(bundle, deadline);
+                calls.start(bundle, failures.isEmpty() ? deadline : deadline.plus(OVERTIME));
             } catch (DeploymentException e) {
                 failures.add(e);
             }

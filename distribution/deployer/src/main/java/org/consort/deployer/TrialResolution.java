@@ -153,6 +153,6 @@ final class TrialResolution extends ResolveContext {
                         ? bound.group(3) + " " + bound.group(4)
                         : (bound.group(1).equals(">=") ? "< " : "> ") + bound.group(2))
                 .collect(Collectors.joining(" and "));
-        return bounds.isEmpty() ? "" : " of version " + bounds;
+        return bounds.isEmpty() || bounds.equals(">= 0.0.0") ? "" : " of version " + bounds;
     }
 }

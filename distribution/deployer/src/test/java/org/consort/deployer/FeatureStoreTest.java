@@ -1,0 +1,141 @@
+package org.consort.deployer;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.feature.FeatureArchive;
+import org.consort.feature.FeatureDefinition;
+import org.consort.feature.FeatureSet;
+import org.consort.spi.feature.FeatureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+class FeatureStoreTest {
+
+    @TempDir
+    Path folder;
+
+    private final FeatureTask first = task(1, "one");
+    private final FeatureTask second = task(2, "two");
+
+    @Test
+    void a_prepared_commit_only_renames_and_a_rollback_writes_nothing() throws IOException {
+        store().commit(first);
+        store().prepare(second);
+        assertEquals(first.all(), stored());
+        // Each write begins by deleting this, which now fails.
+        Files.createDirectories(folder.resolve("main/write.tmp/full"));
+
+        store().commit(withSource(first, "unused"));
+        store().commit(withSource(second, "unused"));
+        assertEquals(second.all(), stored());
+        assertFails(() -> store().prepare(task(3, "three")), "Check its free space");
+    }
+
+    @Test
+    void only_the_committed_files_are_retained_and_only_the_owner_has_access() throws IOException {
+        store().commit(first);
+        store().prepare(second);
+        store().retain(first.all());
+
+        try (Stream<Path> files = Files.list(folder.resolve("main"))) {
+            assertEquals(Set.of(index(), jar(first)), files.collect(Collectors.toSet()));
+        }
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("main"))));
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(index())));
+    }
+
+    @Test
+    void a_jar_with_another_digest_is_not_stored() {
+        assertFails(() -> store().prepare(withSource(first, "owe")), "does not match its SHA-256");
+        assertFalse(Files.exists(jar(first)));
+    }
+
+    @Test
+    void a_damaged_jar_is_reported_and_then_repaired() throws IOException {
+        store().commit(first);
+        Files.writeString(jar(first), "owe");
+        assertEquals(Optional.empty(), store().readAfter(1));
+        assertFails(() -> store().readAfter(0), "missing or damaged");
+
+        store().commit(first);
+        assertEquals(
+                List.of(ByteBuffer.wrap(bytes("one"))),
+                List.copyOf(store().readAfter(0).orElseThrow().jars().values()));
+    }
+
+    @Test
+    void a_damaged_index_is_moved_aside() throws IOException {
+        store().commit(first);
+        byte[] flipped = Files.readAllBytes(index());
+        flipped[10]++;
+        for (byte[] damaged : List.of(flipped, new byte[0])) {
+            Files.write(index(), damaged);
+            assertEquals(Optional.empty(), store().readAfter(0));
+            assertArrayEquals(damaged, Files.readAllBytes(folder.resolve("main/index.damaged")));
+        }
+    }
+
+    @Test
+    void the_groups_features_replace_a_higher_revision() throws IOException {
+        store().commit(second);
+        store().commit(first);
+        assertEquals(first.all(), stored());
+    }
+
+    private FeatureStore store() {
+        return new FeatureStore(folder.resolve("main"));
+    }
+
+    private FeatureSet stored() throws IOException {
+        return store().readAfter(0).orElseThrow().features();
+    }
+
+    private Path index() {
+        return folder.resolve("main/index");
+    }
+
+    private Path jar(FeatureTask task) {
+        return store().jar(task.all().bundles().get(0));
+    }
+
+    private static FeatureTask task(long revision, String jar) {
+        FeatureDefinition feature = FeatureArchive.builder("test:shop:1", "{}")
+                .bundle("test:shop:1", bytes(jar))
+                .build()
+                .definition();
+        return new FeatureTask(
+                new FeatureSet(revision, List.of(feature)),
+                List.of(),
+                bundle -> new ByteArrayInputStream(bytes(jar)),
+                Duration.ZERO);
+    }
+
+    private static FeatureTask withSource(FeatureTask task, String jar) {
+        return new FeatureTask(task.all(), List.of(), bundle -> new ByteArrayInputStream(bytes(jar)), Duration.ZERO);
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void assertFails(Executable call, String part) {
+        EmbeddedFelix.assertSays(assertThrows(IOException.class, call), part);
+    }
+}

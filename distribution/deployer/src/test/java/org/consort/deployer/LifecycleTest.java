@@ -1,0 +1,222 @@
+package org.consort.deployer;
+
+import static org.consort.deployer.TestJar.bundle;
+import static org.consort.deployer.TestJar.library;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.feature.FeatureDefinition;
+import org.consort.feature.FeatureSet;
+import org.consort.spi.feature.FeatureTask;
+import org.junit.jupiter.api.Test;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.wiring.FrameworkWiring;
+
+/** Installing, updating and removing bundles, and their wires. */
+class LifecycleTest extends EmbeddedFelix {
+
+    @Test
+    void a_node_without_features_writes_nothing_and_starts_no_deferred_bundle() {
+        AtomicInteger late = offerLateStart(() -> {});
+        runtime.commit(new FeatureTask(FeatureSet.EMPTY, List.of(), task().jars(), LONG))
+                .join();
+
+        assertEquals(Optional.empty(), runtime.storedAfter(0).join());
+        assertFalse(Files.exists(home.resolve("data")));
+        assertEquals(0, late.get());
+    }
+
+    @Test
+    void features_resolve_against_the_deferred_bundles() {
+        offerLateStart(() ->
+                assertDoesNotThrow(() -> install("late", library("http", 1).exports("http"))));
+        deploy(feature("shop", bundle("shop", 1).imports("http")));
+        assertBundles("shop 1 active");
+    }
+
+    @Test
+    void a_bundle_is_hidden_when_prepared_and_runs_transiently_when_started() {
+        FeatureTask task = task(feature("shop", bundle("shop", 1)));
+        runtime.prepare(task).join();
+        Bundle shop = featureBundles().findFirst().orElseThrow();
+        assertThrows(BundleException.class, () -> shop.start(Bundle.START_TRANSIENT));
+        assertEquals("feature:main/" + task.all().bundles().get(0).sha256(), shop.getLocation());
+
+        runtime.start(task).join();
+        assertBundles("shop 1 active");
+        assertFalse(shop.adapt(BundleStartLevel.class).isPersistentlyStarted());
+        assertEquals(Optional.empty(), runtime.storedAfter(0).join());
+
+        runtime.commit(task).join();
+        runtime.commit(task).join();
+        assertEquals(List.of("start shop 1"), events);
+        assertEquals(task.all(), runtime.storedAfter(0).join().orElseThrow().features());
+    }
+
+    @Test
+    void an_update_keeps_the_previous_version_installed_until_the_decision() {
+        FeatureTask first = deploy(feature("shop", bundle("shop", 1)));
+        Bundle previous = featureBundles().findFirst().orElseThrow();
+        runtime.start(task(feature("shop", bundle("shop", 2)))).join();
+        assertBundles("shop 1 installed", "shop 2 active");
+
+        runtime.commit(first).join();
+        assertEquals(List.of(previous), featureBundles().toList());
+        assertEquals(List.of("start shop 1", "stop shop 1", "start shop 2", "stop shop 2", "start shop 1"), events);
+
+        deploy(feature("shop", bundle("shop", 2)));
+        assertBundles("shop 2 active");
+    }
+
+    @Test
+    void another_build_of_a_singleton_snapshot_replaces_the_first() {
+        TestJar shop = bundle("shop", 1).header("Bundle-SymbolicName", "shop;singleton:=true");
+        deploy(feature("shop", shop));
+        deploy(feature("shop", shop.entry("new", "")));
+
+        assertEquals(List.of("start shop 1", "stop shop 1", "start shop 1"), events);
+        assertEquals(
+                List.of(true),
+                featureBundles().map(each -> each.getEntry("new") != null).toList());
+    }
+
+    @Test
+    void dependents_in_other_features_are_stopped_first_on_our_thread_and_rewired() {
+        FeatureDefinition shop = feature("shop", bundle("shop", 1).imports("api"), bundle("other", 1));
+        deploy(feature("api", bundle("api", 1).exports("api;version=1")), shop);
+        scripts.put("stop shop 1", bundle -> events.add(Thread.currentThread().getName()));
+        events.clear();
+
+        deploy(feature("api", bundle("api", 2).exports("api;version=2")), shop);
+        assertEquals(
+                List.of("stop shop 1", "consort-feature-call", "stop api 1", "start api 2", "start shop 1"), events);
+    }
+
+    @Test
+    void a_jar_in_two_features_runs_once_and_stays_until_both_are_gone() {
+        FeatureDefinition second = feature("second", bundle("shared", 1));
+        deploy(feature("first", bundle("shared", 1)), second);
+        deploy(second);
+        assertEquals(List.of("start shared 1"), events);
+        deploy();
+        assertBundles();
+    }
+
+    @Test
+    void fragments_attach_to_and_detach_from_a_running_host() {
+        FeatureDefinition host = feature("host", bundle("host", 1));
+        deploy(host);
+        Bundle running = featureBundles().findFirst().orElseThrow();
+        deploy(
+                host,
+                feature(
+                        "part",
+                        library("part", 1).header("Fragment-Host", "host").entry("text", "")));
+        assertBundles("host 1 active", "part 1 resolved");
+        assertTrue(running.getResource("text") != null);
+
+        deploy(host);
+        assertBundles("host 1 active");
+        assertNull(running.getResource("text"));
+    }
+
+    @Test
+    void a_lazy_bundle_is_activated() {
+        deploy(feature("shop", bundle("shop", 1).header("Bundle-ActivationPolicy", "lazy")));
+        assertEquals(List.of("start shop 1"), events);
+    }
+
+    @Test
+    void a_member_stores_the_features_that_it_does_not_run() {
+        FeatureTask all = task(feature("shop", bundle("shop", 1).imports("absent")));
+        FeatureTask task = new FeatureTask(all.all(), List.of(), all.jars(), LONG);
+        runtime.prepare(task).join();
+        runtime.commit(task).join();
+
+        assertBundles();
+        assertEquals(1, runtime.storedAfter(0).join().orElseThrow().jars().size());
+    }
+
+    @Test
+    void no_other_bundle_is_wired_to_a_feature() throws Exception {
+        deploy(feature("api", library("api", 1).exports("api")));
+        Bundle importer = install("deploy:importer", library("importer", 1).imports("api"));
+        Bundle fragment = install("deploy:fragment", library("fragment", 1).header("Fragment-Host", "api"));
+        deploy(feature("api", library("api", 2).exports("api")));
+        framework.adapt(FrameworkWiring.class).resolveBundles(null);
+
+        assertEquals(List.of(Bundle.INSTALLED, Bundle.INSTALLED), List.of(importer.getState(), fragment.getState()));
+    }
+
+    @Test
+    void groups_do_not_see_each_other_and_may_run_the_same_jar() throws Exception {
+        FeatureDefinition api = feature("api", library("api", 1).exports("api"));
+        FeatureDefinition shop = feature("shop", bundle("shop", 1).imports("api"));
+        deploy(api);
+        FrameworkRuntime other = new FrameworkRuntime(container, join("other"));
+        assertFails(other.prepare(task(shop)), "package api");
+        assertFails(other.start(task(shop)), "shop 1.0.0 failed to start");
+
+        other.commit(task(api, shop)).join();
+        deploy();
+        assertBundles("api 1 active", "shop 1 active");
+    }
+
+    @Test
+    void features_stop_with_their_group_and_stay_on_disk() throws Exception {
+        FeatureTask task = deploy(feature("shop", "{'shop': {}}", bundle("shop", 1)));
+        runtime.stop().join();
+
+        assertBundles();
+        assertNull(admin.listConfigurations(null));
+        assertEquals(task.all(), runtime.storedAfter(0).join().orElseThrow().features());
+        runtime.commit(task).join();
+        assertBundles("shop 1 active");
+    }
+
+    @Test
+    void a_commit_repairs_what_someone_has_stopped_uninstalled_or_left_behind() throws Exception {
+        FeatureTask task = deploy(feature("shop", bundle("a", 1), bundle("b", 1)));
+        List<Bundle> bundles = featureBundles().toList();
+        bundles.get(0).stop();
+        bundles.get(1).uninstall();
+        install("feature:main/old", bundle("old", 1));
+
+        runtime.commit(task).join();
+        assertBundles("a 1 active", "b 1 active");
+    }
+
+    @Test
+    void a_commit_starts_the_other_bundles_if_one_fails() {
+        scripts.put("start a 1", bundle -> {
+            throw new IllegalStateException("no database");
+        });
+        assertFails(
+                runtime.commit(task(feature("shop", bundle("a", 1), bundle("b", 1)))),
+                "bundle a 1.0.0 failed to start",
+                "no database");
+        assertBundles("a 1 resolved", "b 1 active");
+    }
+
+    private AtomicInteger offerLateStart(Runnable start) {
+        AtomicInteger runs = new AtomicInteger();
+        Runnable counted = () -> {
+            runs.incrementAndGet();
+            start.run();
+        };
+        context.registerService(Runnable.class, counted, new Hashtable<>(Map.of("consort.start", "late")));
+        return runs;
+    }
+}
