@@ -182,6 +182,13 @@ final class FeatureState {
         rollout.ifPresent(current -> current.reported(member, report));
     }
 
+    /** A member that has not carried out the decision in time is not ready until it reports that it has. */
+    void expire(long round) {
+        for (MemberId member : rollout.map(current -> current.expired(round)).orElse(List.of())) {
+            statuses.put(member, new MemberStatus(member, installed.revision(), Rollout.NO_ANSWER));
+        }
+    }
+
     void withdraw(MemberId member) {
         statuses.remove(member);
         rollout.ifPresent(current -> current.left(member));
@@ -229,7 +236,8 @@ final class FeatureState {
         return runners()
                 .map(member -> Rollout.Participant.of(
                         member.id(),
-                        !installed.runBy(member).equals(current.proposed().runBy(member))))
+                        !installed.runBy(member).equals(current.proposed().runBy(member)),
+                        current.canBeVerifiedBy(member)))
                 .toList();
     }
 

@@ -57,11 +57,8 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
             case PROPOSE -> propose(entry, in);
             case CHUNK -> append(entry, in);
             case REPORT -> state.report(entry.sender(), Report.read(in));
-            case EXPIRE -> {
-                long round = in.getLong();
-                state.rollout().ifPresent(current -> current.expired(round));
-            }
-            case WITHDRAW -> state.withdraw(entry.sender());
+            case EXPIRE -> state.expire(in.getLong());
+            case WITHDRAW -> withdraw(entry);
         }
         advance(entry.index());
         return NOTHING;
@@ -85,6 +82,13 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
                         current.id() == deployment && current.submitter().equals(entry.sender()))
                 .ifPresent(current ->
                         state.append(current, new Jars.Chunk(sha256, offset, bytes.length), bytes, entry.index()));
+    }
+
+    private void withdraw(Entry entry) {
+        state.withdraw(entry.sender());
+        if (entry.isLocal()) {
+            driver.withdrawn();
+        }
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.feature.Deployment;
 import org.consort.feature.Deployment.Action;
@@ -33,6 +34,8 @@ import org.consort.spi.feature.FeatureCodec;
  */
 final class Rollout {
 
+    static final String NO_ANSWER = "did not answer in time; see its log";
+
     private final long id;
     private final MemberId submitter;
     private final Proposal proposal;
@@ -56,15 +59,16 @@ final class Rollout {
      * A member that takes part.
      *
      * @param affected whether the deployment changes what the member runs
+     * @param canVerify whether its success says anything about the change; for a new version, only if it would run that version
      */
-    record Participant(MemberId id, boolean affected, int primaries, Step step, String problem) {
+    record Participant(MemberId id, boolean affected, boolean canVerify, int primaries, Step step, String problem) {
 
-        static Participant of(MemberId id, boolean affected) {
-            return new Participant(id, affected, 0, Step.WAITING, "");
+        static Participant of(MemberId id, boolean affected, boolean canVerify) {
+            return new Participant(id, affected, canVerify, 0, Step.WAITING, "");
         }
 
         Participant at(Step next, String why) {
-            return new Participant(id, affected, primaries, next, why);
+            return new Participant(id, affected, canVerify, primaries, next, why);
         }
     }
 
@@ -96,29 +100,35 @@ final class Rollout {
         if (report.failed()) {
             failed(before, report.problem());
         } else if (phase == Phase.INSTALLING) {
-            update(new Participant(member, before.affected(), report.primaries(), Step.INSTALLED, ""));
+            update(new Participant(
+                    member, before.affected(), before.canVerify(), report.primaries(), Step.INSTALLED, ""));
         } else if (phase == Phase.STARTING) {
             update(before.at(Step.HEALTHY, ""));
         }
     }
 
-    void expired(long expiredRound) {
+    /** Returns the members that have not carried out the decision in time. */
+    List<MemberId> expired(long expiredRound) {
         if (expiredRound != round) {
-            return;
+            return List.of();
         }
         if (phase == Phase.TRANSFERRING) {
             fail("the submitter " + submitter.name() + " sent nothing for "
                     + timeout().toSeconds() + " s");
         }
-        awaited.forEach(member -> failed(participant(member), "did not answer in time; see its log"));
+        awaited.forEach(member -> failed(participant(member), NO_ANSWER));
+        List<MemberId> behind = isDecided() ? List.copyOf(awaited) : List.of();
         awaited.clear();
+        return behind;
     }
 
     /** A member has left the view, or has no runtime any more. */
     void left(MemberId member) {
         Participant before = participants.get(member);
-        awaited.remove(member);
-        queue.remove(member);
+        boolean hadTask = awaited.remove(member) || queue.remove(member);
+        if (hadTask && isDecided()) {
+            failed(participant(member), "it has left the group");
+        }
         if (before == null || isDecided() || before.step() == Step.FAILED) {
             return;
         }
@@ -221,22 +231,17 @@ final class Rollout {
         }
     }
 
-    /** Whether a member has checked the change. A founder has nobody to ask when it restores its features. */
+    /** Whether a remaining member has checked the change. A founder has nobody to ask when it restores its features. */
     private boolean isVerified() {
         if (proposal.action() == Action.RESTORE && participants.isEmpty()) {
             return true;
         }
-        boolean needsAffected =
-                proposal.addsVersion() && participants.values().stream().anyMatch(Participant::affected);
-        return !select(each -> each.step() == Step.INSTALLED && (each.affected() || !needsAffected))
-                .isEmpty();
+        return participants.values().stream().anyMatch(each -> each.canVerify() && each.step() != Step.LEFT);
     }
 
     /** The second decision: healthy everywhere. */
     private void commit(List<Participant> members) {
-        if (proposal.addsVersion()
-                && !select(Participant::affected).isEmpty()
-                && select(each -> each.step() == Step.HEALTHY).isEmpty()) {
+        if (proposal.addsVersion() && !isVerified()) {
             fail("all members that were to start the new version have left the group");
             return;
         }
@@ -294,6 +299,13 @@ final class Rollout {
 
     MemberId submitter() {
         return submitter;
+    }
+
+    /** Whether this member would run the new version. True for all members if there is none. */
+    boolean canBeVerifiedBy(Member member) {
+        return proposed.get(proposal.name())
+                .map(version -> version.selects(member))
+                .orElse(true);
     }
 
     Action action() {
@@ -379,6 +391,7 @@ final class Rollout {
                 participants.values(),
                 (to, each) -> to.putId(each.id())
                         .putFlag(each.affected())
+                        .putFlag(each.canVerify())
                         .putInt(each.primaries())
                         .putByte(each.step().ordinal())
                         .putText(each.problem()));
@@ -404,6 +417,6 @@ final class Rollout {
 
     private static Participant readParticipant(ByteReader in) {
         return new Participant(
-                in.getId(), in.getFlag(), in.getInt(), Entries.constant(in, Step.values()), in.getText());
+                in.getId(), in.getFlag(), in.getFlag(), in.getInt(), Entries.constant(in, Step.values()), in.getText());
     }
 }

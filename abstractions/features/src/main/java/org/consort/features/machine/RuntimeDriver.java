@@ -36,6 +36,9 @@ final class RuntimeDriver {
     private CompletableFuture<?> call = CompletableFuture.completedFuture(0);
     private int ticksToRetry;
 
+    /** True until the log says that a runtime was detached. The next one must wait for that, or it would count as ready at once. */
+    private boolean isWithdrawing;
+
     /** @param onChange calls {@link #drive} */
     RuntimeDriver(StateMachineContext context, LocalRegistry registry, Submitter submitter, Runnable onChange) {
         this.context = context;
@@ -51,7 +54,13 @@ final class RuntimeDriver {
         if (!runtime.equals(registry.runtime())) {
             changeRuntime();
         }
-        if (runtime.isEmpty() || recovery.filter(each -> !each.advance(state)).isPresent()) {
+        // The runtime may have been detached from an earlier version of this bundle.
+        if (runtime.isEmpty() && state.status(self).isPresent()) {
+            withdraw();
+        }
+        if (runtime.isEmpty()
+                || isWithdrawing
+                || recovery.filter(each -> !each.advance(state)).isPresent()) {
             return;
         }
         recovery = Optional.empty();
@@ -61,10 +70,22 @@ final class RuntimeDriver {
     private void changeRuntime() {
         if (runtime.isPresent()) {
             stop();
-            reports.submit(Entries.withdraw());
+            withdraw();
         }
         runtime = registry.runtime();
         recovery = runtime.map(attached -> new FeatureRecovery(context, attached, submitter, onChange));
+    }
+
+    private void withdraw() {
+        if (!isWithdrawing) {
+            isWithdrawing = true;
+            reports.submit(Entries.withdraw());
+        }
+    }
+
+    /** This member's withdrawal is in the log. */
+    void withdrawn() {
+        isWithdrawing = false;
     }
 
     private Optional<Task> due(FeatureState state) {
@@ -136,7 +157,7 @@ final class RuntimeDriver {
     /** A member is ready when the log says so. It then takes part in every later deployment. */
     Optional<String> whyNotReady(FeatureState state) {
         Optional<MemberStatus> status = state.status(self);
-        if (status.isEmpty()) {
+        if (status.isEmpty() || isWithdrawing) {
             return Optional.of(recovery.map(FeatureRecovery::activity).orElse("starting the group's features"));
         }
         return status.map(MemberStatus::problem)
