@@ -140,6 +140,7 @@ public final class ClusterSim {
 
     private final Plan plan;
     private final Schedule schedule;
+    private final Application application;
     private final History history;
     private final SimContext context;
     private final Path files;
@@ -155,8 +156,9 @@ public final class ClusterSim {
     private long founders;
     private boolean lost;
 
-    private ClusterSim(Plan plan, Schedule schedule, Trace trace) {
+    private ClusterSim(Plan plan, Schedule schedule, Trace trace, Application application) {
         this.plan = plan;
+        this.application = application;
         this.schedule = schedule;
         this.history = new History(new History.Rules(
                 false, schedule.divergent(), plan.durable(), plan.survival().isEmpty()));
@@ -191,7 +193,12 @@ public final class ClusterSim {
 
     /** Runs a schedule once. */
     public static SimResult runOnce(Plan plan, Schedule schedule, Trace trace) {
-        ClusterSim sim = new ClusterSim(plan, schedule, trace);
+        return runOnce(plan, schedule, trace, process -> {});
+    }
+
+    /** Runs a schedule once, with an application at each node. */
+    public static SimResult runOnce(Plan plan, Schedule schedule, Trace trace, Application application) {
+        ClusterSim sim = new ClusterSim(plan, schedule, trace, application);
         try {
             return sim.live();
         } catch (RuntimeException | Error e) {
@@ -230,7 +237,9 @@ public final class ClusterSim {
                 .orElse(0);
         until(begin + Math.max(last, schedule.load().millis()) * VirtualClock.MILLI, () -> false);
         injector.stop();
+        application.healed();
         settle();
+        until(context.clock.nowNanos() + SETTLE_NANOS, application::isAtRest);
         return result();
     }
 
@@ -333,6 +342,7 @@ public final class ClusterSim {
         if (!running && failure.isEmpty()) {
             SimNode node = nodes.compute(name, (key, old) -> new SimNode(this, key));
             context.trace.add(context.clock.nowNanos(), () -> node.self() + " started");
+            application.started(new Application.Process(node, injector));
         }
     }
 
@@ -386,6 +396,7 @@ public final class ClusterSim {
     void replaceFiles(String name, Optional<SimNode> origin) {
         origin.ifPresentOrElse(node -> disk(name).copy(disk(node.process().name())), disk(name)::wipe);
         quiescence.liveness().lostFiles(name);
+        application.lostFiles(name);
     }
 
     void end(MemberId incarnation, Event.How how, List<Member> lastView) {

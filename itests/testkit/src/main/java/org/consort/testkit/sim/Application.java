@@ -1,0 +1,68 @@
+package org.consort.testkit.sim;
+
+import java.util.function.Supplier;
+import org.consort.Group;
+
+/** Code of a test that runs in the processes of a {@link ClusterSim}, whether or not they are in the group. */
+@FunctionalInterface
+public interface Application {
+
+    /** A node's process has started. It has not joined yet. */
+    void started(Process process);
+
+    /** The disk of a node that does not run was replaced. */
+    default void lostFiles(String node) {}
+
+    /** All faults have ended. */
+    default void healed() {}
+
+    /** Whether the run may end. Once the nodes are at rest, the simulator asks repeatedly, for up to a minute of virtual time. */
+    default boolean isAtRest() {
+        return true;
+    }
+
+    /** A process, with one thread for the application. The thread pauses and dies with the process. */
+    final class Process {
+
+        private final SimNode node;
+        private final ClusterFaultInjector injector;
+        private final SimThread thread;
+
+        Process(SimNode node, ClusterFaultInjector injector) {
+            this.node = node;
+            this.injector = injector;
+            this.thread = node.process().simThread(() -> {});
+        }
+
+        /** The name of the node. */
+        public String name() {
+            return node.process().name();
+        }
+
+        /** The node's group. */
+        public Group group() {
+            return node.group();
+        }
+
+        /** False once the process has died. */
+        public boolean runs() {
+            return node.process().runs();
+        }
+
+        /** Runs a task on the application's thread. */
+        public void after(long delayMillis, Runnable task) {
+            thread.postAfter(delayMillis * VirtualClock.MILLI, task);
+        }
+
+        /** Kills this process, unless all faults have ended. */
+        public void kill(long restartMillis) {
+            injector.strike(new Fault.Kill(name(), false, Fault.DiskFate.KEPT, restartMillis));
+        }
+
+        /** Adds a line to the trace, if there is one. */
+        public void trace(Supplier<String> line) {
+            SimContext context = node.process().context();
+            context.trace.add(context.clock.nowNanos(), () -> name() + " " + line.get());
+        }
+    }
+}
