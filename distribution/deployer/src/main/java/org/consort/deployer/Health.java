@@ -62,11 +62,13 @@ final class Health {
                 .findFirst();
     }
 
-    /** Other components may stay unsatisfied on purpose. A health check that does so would never be asked. */
+    /**
+     * Other components may lack a reference on purpose. A health check that does so would never be asked. One without its configuration is
+     * not in use: Felix's own bundles contain many of those.
+     */
     private Optional<String> problem(ComponentDescriptionDTO component) {
         boolean isCheck = List.of(component.serviceInterfaces).contains(HEALTH_CHECK);
-        Collection<ComponentConfigurationDTO> instances = components.getComponentConfigurationDTOs(component);
-        for (ComponentConfigurationDTO instance : instances) {
+        for (ComponentConfigurationDTO instance : components.getComponentConfigurationDTOs(component)) {
             if (instance.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
                 return Optional.of("component " + component.name + " failed to activate: "
                         + String.valueOf(instance.failure).lines().findFirst().orElse(""));
@@ -77,12 +79,7 @@ final class Health {
                                 .toList());
             }
         }
-        return isCheck
-                        && instances.stream()
-                                .allMatch(each -> each.state == ComponentConfigurationDTO.UNSATISFIED_CONFIGURATION)
-                ? Optional.of("health check " + component.name + " waits for its configuration "
-                        + List.of(component.configurationPid))
-                : Optional.empty();
+        return Optional.empty();
     }
 
     private Optional<String> checkProblem(Bundle bundle) {
