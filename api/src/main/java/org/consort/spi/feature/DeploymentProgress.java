@@ -24,7 +24,6 @@ public final class DeploymentProgress {
     /** Each state includes the earlier ones, so a slow client may miss some. */
     private static final int QUEUED_STATES = 256;
 
-    private static final String FIRST_DECISION = "resolved everywhere; starting";
     private static final int TRANSFER_STEPS = 10;
     private static final int KIB = 1 << 10;
 
@@ -87,20 +86,20 @@ public final class DeploymentProgress {
 
     private void report(Deployment state) {
         if (state.totalBytes() > 0) {
-            long step = state.transferredBytes() * TRANSFER_STEPS / state.totalBytes();
+            long steps = Math.min(TRANSFER_STEPS, 1 + state.totalBytes() / (KIB * KIB));
+            long step = state.transferredBytes() * steps / state.totalBytes();
             if (step > 0) {
-                once("transferred " + step * 100 / TRANSFER_STEPS + " % of " + (state.totalBytes() + KIB - 1) / KIB
-                        + " KiB");
+                once("transferred " + step * 100 / steps + " % of " + (state.totalBytes() + KIB - 1) / KIB + " KiB");
             }
         }
         for (MemberResult member : state.members()) {
-            // The entry with which the last member has resolved the bundles also takes the first decision.
-            boolean isFirstStart = member.step() == Deployment.Step.STARTING && !reported.contains(FIRST_DECISION);
-            report(isFirstStart ? new MemberResult(member.member(), Deployment.Step.INSTALLED, "") : member);
+            // One entry can end a step and begin the next one. What has ended is reported first.
+            boolean isStarting = member.step() == Deployment.Step.STARTING;
+            report(isStarting ? new MemberResult(member.member(), Deployment.Step.INSTALLED, "") : member);
         }
         switch (state.phase()) {
             case STARTING -> {
-                once(FIRST_DECISION);
+                once("resolved everywhere; starting");
                 state.members().forEach(this::report);
             }
             case COMMITTING -> once("healthy everywhere; committing");

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +44,11 @@ record LocalRequest(Request request, URI address, String token) {
                     + "\r\nAuthorization: Bearer " + token
                     + "\r\nContent-Type: application/octet-stream\r\nContent-Length: " + body.length + "\r\n\r\n";
             socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
-            socket.getOutputStream().write(body);
+            try {
+                socket.getOutputStream().write(body);
+            } catch (SocketException e) {
+                // The node has refused the request without reading its body. The response says why.
+            }
             return response(new BufferedInputStream(socket.getInputStream()));
         }
     }

@@ -9,8 +9,12 @@ import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +24,7 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.consort.feature.BundleArtifact;
+import org.consort.feature.FeatureDefinition;
 import org.consort.launcher.client.JsonText;
 
 /**
@@ -52,7 +57,7 @@ final class FeatureZip {
 
     private static URI repository(String given) {
         URI uri = given.matches("\\w+:/.*") ? URI.create(given) : Path.of(given).toUri();
-        if (!uri.toString().matches("(file:|https://|http://(localhost|127\\.0\\.0\\.1)(:\\d+)?(/|$)).*")) {
+        if (!uri.toString().matches("(file:/(//)?[^/]|https://).*")) {
             throw new IllegalArgumentException("--repository must be a directory or an https URL, not '" + given + "'");
         }
         return uri.toString().endsWith("/") ? uri : URI.create(uri + "/");
@@ -73,7 +78,7 @@ final class FeatureZip {
             for (Object bundle : bundles) {
                 Map<?, ?> attributes = bundle instanceof Map<?, ?> map ? map : Map.of("id", bundle);
                 if (attributes.get("file") instanceof String path) {
-                    add(zip, path, read(file.resolveSibling(path)));
+                    add(zip, path, read(below(path)));
                 } else if (attributes.get("id") instanceof String id) {
                     addIfFound(zip, id);
                 }
@@ -82,11 +87,22 @@ final class FeatureZip {
         return bytes.toByteArray();
     }
 
+    /** A document from someone else must not make this command send any file of the user. */
+    private Path below(String path) throws IOException {
+        if (path.startsWith("/") || List.of(path.split("/", -1)).contains("..")) {
+            throw new IOException(file + ": the path '" + path
+                    + "' is not allowed: use a relative path without '..', in the document's folder or below it");
+        }
+        return file.resolveSibling(path);
+    }
+
     private static List<?> bundles(byte[] document) {
+        if (document.length > 3 * FeatureDefinition.MAX_JSON_CHARS) {
+            return List.of();
+        }
         String text = new String(document, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
         try {
-            return text.startsWith("PK")
-                            || !(JsonText.read(COMMENT.matcher(text).replaceAll("$1")) instanceof Map<?, ?> feature)
+            return !(JsonText.read(COMMENT.matcher(text).replaceAll("$1")) instanceof Map<?, ?> feature)
                             || !(feature.get("bundles") instanceof List<?> bundles)
                     ? List.of()
                     : bundles;
@@ -96,7 +112,7 @@ final class FeatureZip {
     }
 
     private void addIfFound(ZipOutputStream zip, String id) throws IOException {
-        if (!id.matches("[\\w.+-]+(:[\\w.+-]+){2,4}")) {
+        if (!id.matches("\\w[\\w.+-]*(:\\w[\\w.+-]*){2,4}")) {
             return;
         }
         String[] parts = id.split(":", -1);
@@ -108,26 +124,52 @@ final class FeatureZip {
         }
         for (URI repository : repositories) {
             URI address = repository.resolve(String.join("/", parts[0].replace('.', '/'), parts[1], version, name));
-            Optional<byte[]> jar = download(address);
+            boolean isRemote = address.getScheme().equals("https");
+            if (isRemote) {
+                progress.accept("downloading " + id + " from " + address.getHost());
+            }
+            Optional<byte[]> jar = get(address);
             if (jar.isPresent()) {
+                if (isRemote) {
+                    verify(address, jar.get());
+                }
                 add(zip, name, jar.get());
                 return;
             }
         }
     }
 
-    private Optional<byte[]> download(URI address) throws IOException {
+    /** As on a node, a download must match the checksum that its repository has published. */
+    private static void verify(URI address, byte[] jar) throws IOException {
+        for (String algorithm : List.of("SHA-256", "SHA-1")) {
+            String suffix = "." + algorithm.replace("-", "").toLowerCase(Locale.ROOT);
+            Optional<byte[]> published = get(URI.create(address + suffix));
+            if (published.isPresent()) {
+                String expected = new String(published.get(), StandardCharsets.US_ASCII).strip();
+                if (!expected.toLowerCase(Locale.ROOT).startsWith(digest(algorithm, jar))) {
+                    throw new IOException(address + " does not match its " + suffix + " file: try again");
+                }
+                return;
+            }
+        }
+        throw new IOException(address + " has no .sha256 or .sha1 file, so it can't be verified");
+    }
+
+    private static String digest(String algorithm, byte[] jar) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance(algorithm).digest(jar));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has " + algorithm, e);
+        }
+    }
+
+    private static Optional<byte[]> get(URI address) throws IOException {
         URLConnection connection = address.toURL().openConnection();
         connection.setConnectTimeout(TIMEOUT_MILLIS);
         connection.setReadTimeout(TIMEOUT_MILLIS);
         try (InputStream in = connection.getInputStream()) {
-            progress.accept("downloading " + address);
-            // The node refuses a jar that is longer.
-            byte[] jar = in.readNBytes(BundleArtifact.MAX_BYTES + 1);
-            if (jar.length <= BundleArtifact.MAX_BYTES && jar.length < connection.getContentLengthLong()) {
-                throw new IOException("the connection was closed");
-            }
-            return Optional.of(jar);
+            // One byte more than the limit, so that a jar that is too large is refused.
+            return Optional.of(in.readNBytes(BundleArtifact.MAX_BYTES + 1));
         } catch (FileNotFoundException e) {
             return Optional.empty();
         } catch (IOException e) {

@@ -217,7 +217,8 @@ public final class RemoteCommand {
 
     /** The reason, from the detail of a problem response. */
     private static String why(ApiClient.Answer answer) {
-        String told = answer.text();
+        // The JDK drops the text of status 401 if the request had a body.
+        String told = answer.text().isEmpty() && answer.status() == 401 ? "the node requires a token" : answer.text();
         if (told.startsWith("{")
                 && JsonText.read(told) instanceof Map<?, ?> problem
                 && problem.get("detail") instanceof String detail) {

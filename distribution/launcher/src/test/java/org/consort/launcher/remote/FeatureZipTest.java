@@ -73,7 +73,15 @@ class FeatureZipTest {
     }
 
     @Test
+    void sends_no_file_from_outside_the_documents_folder() throws IOException {
+        write("private", "secret");
+        Path file = write("shop/shop.json", "{\"bundles\": [{\"id\": \"g:a:1\", \"file\": \"../private\"}]}");
+
+        assertThrows(IOException.class, () -> pack(file));
+    }
+
+    @Test
     void refuses_to_download_code_without_tls() {
-        assertThrows(IllegalArgumentException.class, () -> pack(folder, "http://localhost.example.com/maven"));
+        assertThrows(IllegalArgumentException.class, () -> pack(folder, "http://repo.example.com/maven"));
     }
 }
