@@ -56,7 +56,11 @@ class DocumentedSessionTest {
         program("programs/mvn", "case \" $* \" in *' install '*) exit 0 ;; esac\nexec " + maven + " \"$@\"");
         copy(Path.of("../../docs/templates"), folder.resolve("docs/templates"));
 
-        new DocumentedSession(folder, folder.resolve("programs")).follow("docs/tutorial.md", page -> page);
+        // Maven has fetched the feature's bundles, as dependencies of this module.
+        String offline = "feature install --repository " + System.getProperty("consort.maven.repository");
+
+        new DocumentedSession(folder, folder.resolve("programs"))
+                .follow("docs/tutorial.md", page -> page.replace("feature install", offline));
     }
 
     private void program(String name, String script) throws IOException {

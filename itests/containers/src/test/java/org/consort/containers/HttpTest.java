@@ -56,6 +56,7 @@ class HttpTest {
                     "group = " + TestHome.GROUP,
                     "slots = 1",
                     "unprotected = true");
+            home.addToGroup("features.unprotected = true");
             servers.add("http://127.0.0.1:" + port);
             home.run("start", "--wait", "90").expect(0);
         }
