@@ -65,6 +65,7 @@ final class BundleCalls {
 
     private void change(Bundle bundle, String verb, Deadline deadline, Callable<Bundle> code) {
         deadline.check(verb + " " + name(bundle));
+        LOG.info("{} {} from {}", verb, name(bundle), bundle.getLocation());
         CompletableFuture<Bundle> result = new CompletableFuture<>();
         Thread thread = spawn(code, result);
         if (deadline.await(result, name(bundle) + " to " + verb)) {

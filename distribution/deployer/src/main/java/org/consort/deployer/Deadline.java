@@ -20,7 +20,8 @@ final class Deadline {
     /** A step that begins just before the deadline still gets this long, so that it is not mistaken for one that blocks. */
     private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final long POLL_MILLIS = 25;
+    private static final long MIN_POLL_MILLIS = 10;
+    private static final long MAX_POLL_MILLIS = 250;
 
     private final long endNanos;
     private final CompletableFuture<?> task;
@@ -71,8 +72,10 @@ final class Deadline {
     /** Repeats a check until it finds no problem. Throws the last problem at the deadline. */
     void poll(Supplier<Optional<String>> check) {
         long logged = System.nanoTime();
+        long pauseMillis = MIN_POLL_MILLIS;
         for (Optional<String> problem = check.get(); problem.isPresent(); problem = check.get()) {
-            completes(task, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            completes(task, TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+            pauseMillis = Math.min(2 * pauseMillis, MAX_POLL_MILLIS);
             if (isOver()) {
                 throw new DeploymentException(problem.get());
             } else if (System.nanoTime() - logged > PROGRESS_NANOS) {

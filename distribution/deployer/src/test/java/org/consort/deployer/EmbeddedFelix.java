@@ -58,7 +58,7 @@ abstract class EmbeddedFelix {
     static final Duration SHORT = Duration.ofMillis(700);
 
     private static final String SHARED = "org.apache.felix.hc.api;version=2.0,org.osgi.service.cm;version=1.6.1,"
-            + "org.osgi.util.promise;version=1.3,org.osgi.util.function;version=1.2,org.osgi.service.log;version=1.5,"
+            + "org.osgi.util.promise;version=1.3,org.osgi.util.function;version=1.2,"
             + "org.osgi.service.component;org.osgi.service.component.runtime;org.osgi.service.component.runtime.dto;version=1.5";
 
     /** What a bundle does at an event. */
