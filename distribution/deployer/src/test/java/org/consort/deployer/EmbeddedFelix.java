@@ -195,7 +195,9 @@ abstract class EmbeddedFelix {
         return new FeatureTask(new FeatureSet(++revision, List.of(features)), List.of(features), this::open, LONG);
     }
 
-    static FeatureTask brief(FeatureTask task) {
+    /** Prepares the task, so that a slow disk does not use up its short timeout. */
+    FeatureTask brief(FeatureTask task) {
+        runtime.prepare(task).join();
         return new FeatureTask(task.all(), task.selected(), task.jars(), SHORT);
     }
 
