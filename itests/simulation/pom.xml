@@ -18,6 +18,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- What is run here are classes of other modules, whose own tests show what they cover. -->
     <jacoco.skip>true</jacoco.skip>
+    <!-- Pauses do not matter in virtual time, and this takes about 15 % less CPU than G1. -->
+    <argLine>-XX:+UseParallelGC -Xmn512m</argLine>
   </properties>
 
   <dependencies>
