@@ -45,7 +45,7 @@ class SandboxTest {
                 .says("http://127.0.0.1:");
         sandbox().expect(0).says("is already running");
 
-        at("a", "group", "members").expect(0).says("tcp=127.0.0.1:");
+        at("a", "group", "members").expect(0).says("tcp+encrypted:k1=127.0.0.1:");
         at("a", "submit", "main", "two chairs", "--id", "x1", "--json")
                 .expect(0)
                 .says("\"outcome\":\"acked\"");
