@@ -15,7 +15,8 @@ import org.consort.spi.replication.ServiceCall;
 
 /**
  * Active replication: every object executes every call, in the order of the log. A replica answers the callers at its own member. The longest-serving
- * replica, the <em>speaker</em>, answers all other callers, through the log.
+ * replica, the <em>speaker</em>, answers all other callers, through the log. It also takes over the {@linkplain RecentCalls recent calls} of a
+ * member whose object stops serving.
  *
  * <p>Every 64 calls, or 1 MiB of them, there is a {@linkplain ComparisonMarks mark}. There each replica reports a digest of its results since the
  * last one. The reports show whose results differ, and how far each object is behind. If even the fastest object is too far behind, calls are
@@ -33,6 +34,7 @@ final class ActiveReplication implements Replication {
     private final ReplicationContext context;
     private final ComparisonMarks marks = new ComparisonMarks();
     private final ReplicaReports reports = new ReplicaReports();
+    private final RecentCalls recent;
 
     /** Calls from members that do not replicate the service, until they are answered. */
     private final TreeMap<Long, MemberId> awaited = new TreeMap<>();
@@ -44,6 +46,7 @@ final class ActiveReplication implements Replication {
 
     ActiveReplication(ReplicationContext context) {
         this.context = context;
+        this.recent = new RecentCalls(context.self());
     }
 
     @Override
@@ -55,7 +58,9 @@ final class ActiveReplication implements Replication {
             return;
         }
         marks.count(call);
-        if (!replicas.contains(call.origin())) {
+        if (replicas.contains(call.origin())) {
+            recent.ordered(call.index(), call.origin());
+        } else {
             awaited.put(call.index(), call.origin());
         }
         context.execute(call);
@@ -64,6 +69,7 @@ final class ActiveReplication implements Replication {
     @Override
     public void executed(ServiceCall call, ByteBuffer result) {
         context.answer(call.index(), result);
+        recent.executed(call.index(), result);
         if (awaited.containsKey(call.index())) {
             keep(call.index(), result);
             if (isSpeaker()) {
@@ -167,25 +173,41 @@ final class ActiveReplication implements Replication {
     @Override
     public void changed(List<MemberId> now, List<MemberId> present, long index) {
         if (replicas.contains(context.self()) && !now.contains(context.self())) {
-            context.lostAll("this member's object has stopped serving; other members may have executed the call");
+            if (now.isEmpty() || !recent.hasAllUnanswered()) {
+                context.lostAll("this member's object has stopped serving; other members may have executed the call");
+            }
             digest = Digest.PARTIAL;
         }
         boolean spoke = isSpeaker();
+        boolean hasStopped = !now.isEmpty() && !now.containsAll(replicas);
+        if (hasStopped) {
+            awaitCallsOfStopped(now);
+        }
         replicas = List.copyOf(now);
         reports.replicas(replicas, marks.calls());
         awaited.values().removeIf(origin -> !present.contains(origin));
         List.copyOf(results.keySet()).stream()
                 .filter(call -> !awaited.containsKey(call))
                 .forEach(this::drop);
-        if (isSpeaker() && !spoke) {
+        if (isSpeaker() && (!spoke || hasStopped)) {
             tellAll();
         }
+    }
+
+    /** Nobody else knows which of its calls a member has answered before its object stopped. */
+    private void awaitCallsOfStopped(List<MemberId> now) {
+        recent.forEach((call, origin) -> {
+            if (replicas.contains(origin) && !now.contains(origin) && awaited.put(call, origin) == null) {
+                recent.result(call).ifPresent(result -> keep(call, result));
+            }
+        });
     }
 
     @Override
     public void save(ByteWriter out) {
         marks.save(out);
         reports.save(out);
+        recent.save(out);
         out.putList(replicas, ByteWriter::putId).putInt(awaited.size());
         awaited.forEach((call, origin) -> out.putLong(call).putId(origin));
     }
@@ -194,8 +216,9 @@ final class ActiveReplication implements Replication {
     public void restore(ByteReader in) {
         marks.restore(in);
         reports.restore(in);
+        recent.restore(in);
         replicas = in.getList(ReplicaReports.REPLICAS, ByteReader::getId);
-        for (int left = in.getInt(0, 2 * WINDOW_CALLS); left > 0; left--) {
+        for (int left = in.getInt(0, 2 * WINDOW_CALLS + RecentCalls.CALLS); left > 0; left--) {
             awaited.put(in.getLong(), in.getId());
         }
     }

@@ -12,10 +12,12 @@ import java.util.concurrent.CompletionException;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
+import org.consort.Registration;
 import org.consort.service.ServiceInfo.Role;
 import org.consort.service.ServiceInvocationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The results of callers and the states of objects, under each algorithm. */
@@ -85,6 +87,47 @@ class ReplicationTest {
             assertEquals("t" + i, texts.get(calls.get(i).join() - 1));
         }
         objects.forEach(object -> assertEquals(texts, object.texts));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"active, 0", "active, 1", "hot-standby, 0", "hot-standby, 1"})
+    void calls_are_answered_although_the_object_of_their_member_is_withdrawn(String algorithm, int member) {
+        Cluster cluster = new Cluster(2);
+        List<Registration> registrations = registerAtAll(cluster, algorithm);
+        CompletableFuture<Integer> first = add(cluster, member, "a");
+        CompletableFuture<Integer> second = add(cluster, member, "b");
+
+        registrations.get(member).close();
+
+        assertEquals(1, cluster.settled(first));
+        assertEquals(2, cluster.settled(second));
+        assertEquals(List.of("a", "b"), objects.get(1 - member).texts);
+    }
+
+    @Test
+    void a_call_that_is_too_old_for_other_replicas_fails_when_its_object_is_withdrawn() {
+        Cluster cluster = new Cluster(2);
+        List<Registration> registrations = registerAtAll(cluster, "active");
+        CompletableFuture<Integer> oldest = add(cluster, 0, "oldest");
+        for (int i = 0; i < 256; i++) {
+            var unused = add(cluster, 0, "later");
+        }
+
+        registrations.get(0).close();
+
+        assertInstanceOf(OutcomeUnknownException.class, failure(cluster, oldest));
+    }
+
+    private List<Registration> registerAtAll(Cluster cluster, String algorithm) {
+        List<Registration> registrations = new ArrayList<>();
+        for (int at = 0; at < 2; at++) {
+            objects.add(new PlainNotesService.Growing());
+            registrations.add(cluster.at(at)
+                    .replicate(NotesService.class, "ledger", objects.get(at))
+                    .using(algorithm));
+            cluster.settle();
+        }
+        return registrations;
     }
 
     @Test
