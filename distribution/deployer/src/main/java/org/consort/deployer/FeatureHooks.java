@@ -11,6 +11,8 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.hooks.bundle.CollisionHook;
 import org.osgi.framework.hooks.resolver.ResolverHook;
 import org.osgi.framework.hooks.resolver.ResolverHookFactory;
+import org.osgi.framework.hooks.service.EventListenerHook;
+import org.osgi.framework.hooks.service.FindHook;
 import org.osgi.framework.namespace.HostNamespace;
 import org.osgi.framework.wiring.BundleCapability;
 import org.osgi.framework.wiring.BundleRequirement;
@@ -35,7 +37,9 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
         this.deployer = context.getBundle();
         this.registrations = List.of(
                 context.registerService(ResolverHookFactory.class, (ResolverHookFactory) triggers -> this, null),
-                context.registerService(CollisionHook.class, this, null));
+                context.registerService(CollisionHook.class, this, null),
+                context.registerService(FindHook.class, new ServiceHooks(), null),
+                context.registerService(EventListenerHook.class, new ServiceHooks(), null));
     }
 
     void close() {

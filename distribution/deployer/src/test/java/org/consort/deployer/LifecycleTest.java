@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,10 @@ import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureSet;
 import org.consort.spi.feature.FeatureTask;
 import org.junit.jupiter.api.Test;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 
@@ -102,6 +105,29 @@ class LifecycleTest extends EmbeddedFelix {
         deploy(feature("api", bundle("api", 2).exports("api;version=2")), shop);
         assertEquals(
                 List.of("stop shop 1", "consort-feature-call", "stop api 1", "start api 2", "start shop 1"), events);
+    }
+
+    @Test
+    void a_service_is_hidden_from_bundles_of_the_container_that_can_not_import_its_package() throws Exception {
+        Bundle importer =
+                install("importer", library("importer", 1).header("DynamicImport-Package", "org.consort.deployer"));
+        Bundle whiteboard = install("whiteboard", library("whiteboard", 1));
+        List<String> notified = new ArrayList<>();
+        for (Bundle each : List.of(importer, whiteboard)) {
+            each.start();
+            each.getBundleContext()
+                    .addServiceListener((AllServiceListener) event -> notified.add(each.getLocation()), "(test=1)");
+        }
+        deploy(feature("api", bundle("api", 1).exports("org.consort.deployer")));
+
+        Bundle provider = featureBundles().findAny().orElseThrow();
+        String type = Scripted.class.getName();
+        Object service = provider.loadClass(type).getConstructor().newInstance();
+        provider.getBundleContext().registerService(type, service, FrameworkUtil.asDictionary(Map.of("test", 1)));
+
+        assertEquals(List.of("whiteboard"), notified);
+        assertNull(importer.getBundleContext().getAllServiceReferences(type, null));
+        assertEquals(1, whiteboard.getBundleContext().getAllServiceReferences(type, null).length);
     }
 
     @Test
