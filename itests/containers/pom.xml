@@ -16,6 +16,9 @@
     <!-- Nobody builds upon it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The tests with this tag take minutes; '.ci/outside' runs them. -->
+    <excludedGroups>outside</excludedGroups>
+    <consort.target>target</consort.target>
   </properties>
 
   <dependencies>
@@ -36,6 +39,16 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.cm</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.felix</groupId>
+      <artifactId>org.apache.felix.healthcheck.api</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- The class path of a container. -->
@@ -181,10 +194,81 @@
             <consort.maven.home>${maven.home}</consort.maven.home>
             <consort.maven.repository>${settings.localRepository}</consort.maven.repository>
             <consort.version>${project.version}</consort.version>
-            <consort.distribution>${project.basedir}/../../distribution/target/consort-${project.version}</consort.distribution>
+            <consort.distribution>${project.basedir}/../../distribution/${consort.target}/consort-${project.version}</consort.distribution>
           </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For '.ci/outside features', together with -Dquick: runs only the tests with the tag 'outside'. -->
+      <id>features</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+        <groups>outside</groups>
+        <excludedGroups/>
+        <consort.target>target/quick</consort.target>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>test-compile</phase>
+                <configuration>
+                  <compilerArgs combine.self="override"/>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.8.1</version>
+            <executions>
+              <execution>
+                <!-- The bundles of ThirdPartyFeatures. They are not dependencies, because most come in two versions. -->
+                <id>third-party</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.basedir}/target/third-party</outputDirectory>
+                  <artifactItems>
+                    <artifactItem><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.coordinator</artifactId><version>1.0.2</version></artifactItem>
+                    <artifactItem><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.dependencymanager</artifactId><version>4.6.0</version></artifactItem>
+                    <artifactItem><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.dependencymanager</artifactId><version>4.6.1</version></artifactItem>
+                    <artifactItem><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.eventadmin</artifactId><version>1.6.2</version></artifactItem>
+                    <artifactItem><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.eventadmin</artifactId><version>1.6.4</version></artifactItem>
+                    <artifactItem><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.shell</artifactId><version>1.4.3</version></artifactItem>
+                    <artifactItem><groupId>org.apache.karaf.jdbc</groupId><artifactId>org.apache.karaf.jdbc.core</artifactId><version>4.4.9</version></artifactItem>
+                    <artifactItem><groupId>org.apache.karaf.jdbc</groupId><artifactId>org.apache.karaf.jdbc.core</artifactId><version>4.4.10</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.commons.classloader</artifactId><version>1.4.2</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.commons.classloader</artifactId><version>1.4.4</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.commons.compiler</artifactId><version>2.3.6</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.commons.compiler</artifactId><version>2.4.0</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.commons.osgi</artifactId><version>2.4.0</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.commons.osgi</artifactId><version>2.4.2</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.commons.threads</artifactId><version>3.2.4</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.commons.threads</artifactId><version>3.2.6</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.discovery.api</artifactId><version>1.0.2</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.discovery.api</artifactId><version>1.0.4</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.settings</artifactId><version>1.3.10</version></artifactItem>
+                    <artifactItem><groupId>org.apache.sling</groupId><artifactId>org.apache.sling.settings</artifactId><version>1.4.2</version></artifactItem>
+                    <artifactItem><groupId>org.osgi</groupId><artifactId>org.osgi.service.jdbc</artifactId><version>1.1.0</version></artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

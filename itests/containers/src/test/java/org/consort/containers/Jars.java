@@ -3,6 +3,8 @@ package org.consort.containers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,9 @@ import java.util.stream.Stream;
 
 /** Makes bundles for tests. */
 final class Jars {
+
+    /** The package of the bundles' classes. */
+    static final String LOAD = "org.consort.containers.load";
 
     private Jars() {}
 
@@ -71,20 +76,33 @@ final class Jars {
         return user(folder, "test-faulty", "org.consort,org.consort.spi,org.consort.spi.protocol", "FaultyProtocol");
     }
 
+    /** The bundle that shows what its container runs. */
+    static Path frameworkProbe(Path folder) throws IOException {
+        String imports = "org.consort,org.consort.feature,org.osgi.framework.wiring,org.osgi.service.cm";
+        return user(folder, "test-probe", imports, "FrameworkProbe");
+    }
+
     /** A user's bundle; its first class is the activator. */
     private static Path user(Path folder, String name, String imports, String... classes) throws IOException {
+        Map<String, String> headers =
+                Map.of("Bundle-SymbolicName", name, "Import-Package", "org.osgi.framework," + imports);
+        return bundle(folder.resolve(name + ".jar"), headers, LOAD, classes);
+    }
+
+    /** A bundle with classes of one package of the tests; the first is the activator. */
+    static Path bundle(Path jar, Map<String, String> headers, String packageName, String... classes)
+            throws IOException {
         Manifest manifest = new Manifest();
         Attributes main = manifest.getMainAttributes();
         main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         main.putValue("Bundle-ManifestVersion", "2");
-        main.putValue("Bundle-SymbolicName", name);
-        main.putValue("Bundle-Activator", "org.consort.containers.load." + classes[0]);
-        main.putValue("Import-Package", "org.osgi.framework," + imports);
-        Path jar = folder.resolve(name + ".jar");
+        main.putValue("Bundle-Activator", packageName + "." + classes[0]);
+        headers.forEach(main::putValue);
+        String folder = packageName.replace('.', '/') + "/";
         try (OutputStream file = Files.newOutputStream(jar);
                 JarOutputStream out = new JarOutputStream(file, manifest)) {
-            for (Path each : compiled(classes)) {
-                out.putNextEntry(new JarEntry("org/consort/containers/load/" + each.getFileName()));
+            for (Path each : compiled(folder, classes)) {
+                out.putNextEntry(new JarEntry(folder + each.getFileName()));
                 Files.copy(each, out);
                 out.closeEntry();
             }
@@ -93,9 +111,9 @@ final class Jars {
     }
 
     /** The class files of these classes and of all that are nested in them. */
-    private static List<Path> compiled(String... classes) throws IOException {
-        Path folder = Path.of("target/test-classes/org/consort/containers/load");
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> compiled(String folder, String... classes) throws IOException {
+        URL root = Jars.class.getProtectionDomain().getCodeSource().getLocation();
+        try (Stream<Path> files = Files.list(Path.of(URI.create(root + folder)))) {
             return files.filter(file -> List.of(classes)
                             .contains(file.getFileName().toString().split("[$.]")[0]))
                     .sorted()

@@ -31,7 +31,7 @@ class ReplicatedServiceTest {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 5;
     private static final int MORE = 50;
-    private static final Pattern FIRST = Pattern.compile("\"service\":\"hot-standby\".*?\"replicas\":\\[\"(\\w+)");
+    static final Pattern FIRST = Pattern.compile("\"service\":\"hot-standby\".*?\"replicas\":\\[\"(\\w+)");
     private static final Pattern PAIR = Pattern.compile("([a-z.-]+)=(\\{[^}]*}|[^,{}]+)");
 
     @TempDir
@@ -84,7 +84,8 @@ class ReplicatedServiceTest {
                     jar,
                     Files.createDirectories(home.folder().resolve("deploy")).resolve("test-teller.jar"));
             home.run("start", "--wait", "60").expect(0);
-            tellers.add(command -> account(home, command));
+            tellers.add(command ->
+                    account(home.run("shell", "test:account " + command).output()));
         }
         awaitMore(tellers);
         Matcher first = FIRST.matcher(
@@ -218,9 +219,10 @@ class ReplicatedServiceTest {
         }
     }
 
-    private static Map<String, String> account(TestHome home, String command) throws Exception {
+    /** Parses the output of the command {@code test:account}. */
+    static Map<String, String> account(String output) {
         Map<String, String> account = new HashMap<>();
-        Matcher pair = PAIR.matcher(home.run("shell", "test:account " + command).output());
+        Matcher pair = PAIR.matcher(output);
         while (pair.find()) {
             account.put(pair.group(1), pair.group(2).trim());
         }

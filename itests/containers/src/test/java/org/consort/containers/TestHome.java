@@ -29,7 +29,11 @@ record TestHome(Path folder, String name, String address) {
 
     /** Homes for members of one group, each with all addresses for seeds. */
     static List<TestHome> make(Path under, String... names) throws IOException {
-        List<String> addresses = freeAddresses(names.length);
+        return make(under, freeAddresses(names.length), names);
+    }
+
+    /** The same, with an address for each member. */
+    static List<TestHome> make(Path under, List<String> addresses, String... names) throws IOException {
         List<TestHome> homes = new ArrayList<>();
         for (int i = 0; i < names.length; i++) {
             TestHome home = new TestHome(under.resolve("home" + i), names[i], addresses.get(i));
@@ -37,7 +41,8 @@ record TestHome(Path folder, String name, String address) {
             String framework = "container.properties";
             Files.copy(ConsortScript.distribution().resolve("etc").resolve(framework), etc.resolve(framework));
             home.configure("org.consort.node", "name = " + names[i]);
-            home.configure("org.consort.transport.tcp-main", "bind = 127.0.0.1", "port = " + home.port());
+            String host = home.address.substring(0, home.address.indexOf(':'));
+            home.configure("org.consort.transport.tcp-main", "bind = " + host, "port = " + home.port());
             home.configure("org.consort.group-" + GROUP, "name = " + GROUP, "seeds = " + String.join(",", addresses));
             homes.add(home);
         }

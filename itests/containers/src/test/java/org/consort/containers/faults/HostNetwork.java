@@ -9,9 +9,9 @@ import java.util.Optional;
  * Hosts with the numbers 1 and up, whose network can fail. Each host is a Linux network namespace, and one more namespace has the switches that
  * connect them. Nothing leaves these namespaces. This needs root, {@code ip}, {@code nft} and {@code tc}.
  */
-final class HostNetwork implements AutoCloseable {
+public final class HostNetwork implements AutoCloseable {
 
-    static final int PORT = 7800;
+    public static final int PORT = 7800;
 
     /** Where Debian has the commands, also if users do not search there. */
     private static final String PATH = "PATH=$PATH:/usr/sbin:/sbin; ";
@@ -24,7 +24,7 @@ final class HostNetwork implements AutoCloseable {
 
     private final int size;
 
-    HostNetwork(int size) throws IOException, InterruptedException {
+    public HostNetwork(int size) throws IOException, InterruptedException {
         this.size = size;
         try {
             run("ip netns add " + switches);
@@ -56,12 +56,12 @@ final class HostNetwork implements AutoCloseable {
         return size;
     }
 
-    static String address(int host) {
+    public static String address(int host) {
         return "10.99.0." + host;
     }
 
     /** What a command begins with that runs on this host. */
-    List<String> prefix(int host) {
+    public List<String> prefix(int host) {
         return List.of(
                 "/bin/sh", "-c", PATH + "ulimit -n 1024; exec ip netns exec " + namespace(host) + " \"$@\"", "sh");
     }
@@ -101,12 +101,12 @@ final class HostNetwork implements AutoCloseable {
         run("ip -n %s link set host%d down".formatted(switches, host));
     }
 
-    void connect(int host) throws IOException, InterruptedException {
+    public void connect(int host) throws IOException, InterruptedException {
         run("ip -n %s link set host%d master main up".formatted(switches, host));
     }
 
     /** From now on, the host reaches only others that have been moved, too. {@link #connect} moves it back. */
-    void moveToOtherSwitch(int host) throws IOException, InterruptedException {
+    public void moveToOtherSwitch(int host) throws IOException, InterruptedException {
         run("ip -n %s link set host%d master other".formatted(switches, host));
     }
 

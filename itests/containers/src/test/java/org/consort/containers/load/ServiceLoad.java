@@ -23,7 +23,7 @@ import org.osgi.framework.ServiceReference;
 /**
  * A user's bundle: has two services replicated by their properties, one by each algorithm, takes their proxies from the registry as
  * {@code @Reference(target = "(service.imported=true)")} does, calls them all the time, and counts the results. In a home of the name {@code home2}
- * it only calls. Its interface for tests uses types of the JDK, and is a command of the shell, too.
+ * or with the header {@code Only-Calls}, it only calls. Its interface for tests uses types of the JDK, and is a command of the shell, too.
  */
 public final class ServiceLoad implements BundleActivator, Function<String, Map<String, String>> {
 
@@ -45,15 +45,10 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
     public void start(BundleContext bundles) {
         context = bundles;
         String home = bundles.getProperty("consort.home");
+        if (!home.endsWith("home2") && bundles.getBundle().getHeaders().get("Only-Calls") == null) {
+            provide(bundles);
+        }
         for (String algorithm : ALGORITHMS) {
-            if (!home.endsWith("home2")) {
-                Hashtable<String, Object> properties = new Hashtable<>();
-                properties.put("service.exported.interfaces", "*");
-                properties.put("service.exported.configs", "consort." + algorithm);
-                properties.put("consort.group", "test");
-                properties.put("consort.service", algorithm);
-                bundles.registerService(CashRegister.class, new CashRegisterObject(), properties);
-            }
             Thread thread = new Thread(() -> run(algorithm, home.hashCode() + "/" + System.nanoTime()), "test-teller");
             thread.setDaemon(true);
             threads.add(thread);
@@ -64,6 +59,18 @@ public final class ServiceLoad implements BundleActivator, Function<String, Map<
                 ServiceLoad.class,
                 this,
                 new Hashtable<>(Map.of("osgi.command.scope", "test", "osgi.command.function", "account")));
+    }
+
+    /** Registers a replica of each service. */
+    public static void provide(BundleContext provider) {
+        for (String algorithm : ALGORITHMS) {
+            Hashtable<String, Object> properties = new Hashtable<>();
+            properties.put("service.exported.interfaces", "*");
+            properties.put("service.exported.configs", "consort." + algorithm);
+            properties.put("consort.group", "test");
+            properties.put("consort.service", algorithm);
+            provider.registerService(CashRegister.class, new CashRegisterObject(), properties);
+        }
     }
 
     @Override

@@ -1,0 +1,182 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/** Containers of one group, in separate processes, and a check of what they run that does not rely on Consort's reports. */
+final class FeatureGroup implements AutoCloseable {
+
+    /** Each property selects three of five members. */
+    private static final List<String> PROPERTIES =
+            List.of("role=worker", "role=worker, zone=east", "zone=east", "role=worker", "zone=east");
+
+    final List<FeatureNode> nodes = new ArrayList<>();
+
+    private final Path folder;
+
+    /** What each member runs without any feature. */
+    private final Map<FeatureNode, Set<String>> base = new HashMap<>();
+
+    /**
+     * Prepares up to five homes, but starts nothing.
+     *
+     * @param prefixes for the number of a home, what is put before the command that starts its container
+     */
+    FeatureGroup(List<TestHome> homes, IntFunction<List<String>> prefixes) throws IOException {
+        folder = homes.get(0).folder().getParent();
+        Files.createFile(folder.resolve("starts"));
+        for (TestHome home : homes) {
+            int number = nodes.size();
+            home.configure("org.consort.node", "name = " + home.name(), "properties = " + PROPERTIES.get(number));
+            home.addToGroup("features.unprotected = true");
+            Jars.frameworkProbe(Files.createDirectories(home.folder().resolve("deploy")));
+            nodes.add(new FeatureNode(home, prefixes.apply(number)));
+        }
+    }
+
+    /** Starts all containers for the first time. */
+    void found() throws Exception {
+        startStopped();
+        awaitIdle();
+        for (FeatureNode node : nodes) {
+            base.put(node, node.inventory());
+        }
+    }
+
+    void startStopped() throws IOException {
+        for (FeatureNode node : nodes) {
+            if (!node.isRunning()) {
+                node.start();
+            }
+        }
+    }
+
+    FeatureNode named(String name) {
+        return nodes.stream().filter(node -> node.name().equals(name)).findAny().orElseThrow();
+    }
+
+    /** Waits until all nodes are ready members of one view, and no deployment is in progress. Returns their common position. */
+    Map<String, String> awaitIdle() throws Exception {
+        return awaitIdle(nodes);
+    }
+
+    /** The same, for a view of exactly these nodes. */
+    Map<String, String> awaitIdle(List<FeatureNode> members) throws Exception {
+        Map<String, String> position = new TreeMap<>();
+        Await.until(members + " are idle", () -> areIdle(members, position), () -> evidence(members));
+        return position;
+    }
+
+    private static boolean areIdle(List<FeatureNode> members, Map<String, String> position) throws Exception {
+        position.clear();
+        position.putAll(members.get(0).position());
+        if (!"".equals(position.get("current")) || position.get("members").split(",", -1).length != members.size()) {
+            return false;
+        }
+        for (FeatureNode member : members) {
+            if (!member.position().equals(position) || !member.isReady()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Waits until the group is idle, and checks that it then runs exactly these features. */
+    void assertRuns(TestFeature... features) throws Exception {
+        assertEquals(List.of(), differences(idleInventories(nodes), List.of(features)), () -> evidence(nodes));
+    }
+
+    /** Checks that a member runs exactly these features now. */
+    void assertRunsAt(FeatureNode member, TestFeature... features) throws Exception {
+        assertEquals(List.of(), differences(Map.of(member, member.inventory()), List.of(features)));
+    }
+
+    /** Waits until these members are idle, and takes their inventories. Repeats that only if the view has changed meanwhile. */
+    Map<FeatureNode, Set<String>> idleInventories(List<FeatureNode> members) throws Exception {
+        Map<FeatureNode, Set<String>> inventories = new HashMap<>();
+        Map<String, String> before;
+        do {
+            before = awaitIdle(members);
+            for (FeatureNode node : members) {
+                inventories.put(node, node.inventory());
+            }
+        } while (!before.equals(awaitIdle(members)));
+        return inventories;
+    }
+
+    /** What the members lack, and what they have too much, if they should run these features. */
+    List<String> differences(Map<FeatureNode, Set<String>> inventories, Collection<TestFeature> features)
+            throws IOException {
+        List<String> differences = new ArrayList<>();
+        for (FeatureNode node : inventories.keySet()) {
+            Set<String> expected = new TreeSet<>(base.get(node));
+            for (TestFeature feature : features) {
+                if (selects(feature, node)) {
+                    expected.addAll(feature.inventory());
+                }
+            }
+            without(expected, inventories.get(node)).forEach(line -> differences.add(node + " lacks " + line));
+            without(inventories.get(node), expected).forEach(line -> differences.add(node + " has " + line));
+        }
+        Collections.sort(differences);
+        return differences;
+    }
+
+    boolean selects(TestFeature feature, FeatureNode node) {
+        return PROPERTIES.get(nodes.indexOf(node)).contains(feature.where());
+    }
+
+    private static Set<String> without(Set<String> all, Set<String> some) {
+        Set<String> rest = new HashSet<>(all);
+        rest.removeAll(some);
+        return rest;
+    }
+
+    /** The members that have called the activator of this version's plug-in, in that order. */
+    List<FeatureNode> starts(TestFeature feature) throws IOException {
+        try (Stream<String> lines = Files.lines(folder.resolve("starts"))) {
+            return lines.flatMap(line -> nodes.stream().filter(node -> line.equals(feature.plugin(node.home))))
+                    .toList();
+        }
+    }
+
+    void awaitStart(TestFeature feature, FeatureNode member) throws Exception {
+        Await.until(member + " starts " + feature, () -> starts(feature).contains(member), () -> evidence(nodes));
+    }
+
+    /** What these members say about themselves. */
+    String evidence(List<FeatureNode> members) {
+        StringBuilder all = new StringBuilder("the logs are in " + folder + "\n");
+        try {
+            for (FeatureNode member : members) {
+                all.append(member + ": " + member.position() + "\n");
+                all.append(member.shell("status").output() + "\n");
+            }
+        } catch (IOException | InterruptedException e) {
+            all.append(e);
+        }
+        return all.toString();
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        for (FeatureNode node : nodes) {
+            node.kill();
+        }
+    }
+}

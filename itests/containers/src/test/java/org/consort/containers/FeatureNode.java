@@ -1,0 +1,187 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.StringReader;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A container in its own process, to which features are deployed. Commands go straight to the socket of its shell: that also reaches into a
+ * network namespace, and saves the start of a client JVM.
+ */
+final class FeatureNode {
+
+    /** The exit code of a command that the container did not answer, because it is not running. */
+    static final int NO_ANSWER = -1;
+
+    private static final String JVM_OPTIONS = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx192m";
+    private static final int END_FRAME = 3;
+    private static final long ANSWER_SECONDS = 180;
+
+    final TestHome home;
+
+    private final List<String> prefix;
+    private Process process;
+
+    /** What the plug-in of a {@link TestFeature} can be told to do. */
+    enum Behaviour {
+        /** Its activator blocks until it is interrupted. */
+        BLOCK,
+        /** Its activator blocks, even if it is interrupted. */
+        IGNORE_INTERRUPTS,
+        THROW,
+        BE_UNHEALTHY
+    }
+
+    /** A shell command that may still be running. */
+    record Command(StringBuffer output, CompletableFuture<Integer> code) {
+
+        ConsortScript.Result result() throws InterruptedException {
+            try {
+                return new ConsortScript.Result(code.get(ANSWER_SECONDS, TimeUnit.SECONDS), output.toString());
+            } catch (ExecutionException | TimeoutException e) {
+                throw new AssertionError("a command has not ended; it printed: " + output, e);
+            }
+        }
+    }
+
+    /** The prefix is put before the command that starts the container. */
+    FeatureNode(TestHome home, List<String> prefix) {
+        this.home = home;
+        this.prefix = prefix;
+    }
+
+    String name() {
+        return home.name();
+    }
+
+    // ---- the process
+
+    void start() throws IOException {
+        List<String> command = new ArrayList<>(prefix);
+        Path script = ConsortScript.distribution().resolve("bin/consort");
+        command.addAll(List.of(script.toString(), "run", "--home", home.folder().toString()));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(Redirect.appendTo(console().toFile()));
+        builder.environment().put("CONSORT_OPTS", JVM_OPTIONS);
+        process = builder.start();
+    }
+
+    /** Where the output of its processes is. This is outside the home, whose disk may be full. */
+    Path console() {
+        return home.folder().resolveSibling(name() + ".out");
+    }
+
+    boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
+    void stop() throws Exception {
+        process.destroy();
+        Await.until(name() + " has stopped", () -> !isRunning(), home::log);
+    }
+
+    void kill() throws InterruptedException {
+        if (isRunning()) {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Sends a signal such as {@code STOP} or {@code CONT}. */
+    void signal(String signal) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + process.pid()).start();
+        assertEquals(0, kill.waitFor(), name() + " is not running");
+    }
+
+    // ---- the shell
+
+    ConsortScript.Result shell(String command) throws InterruptedException {
+        return begin(command).result();
+    }
+
+    Command begin(String line) {
+        Command command = new Command(new StringBuffer(), new CompletableFuture<>());
+        Thread client = new Thread(() -> command.code().complete(send(line, command.output())), "shell of " + name());
+        client.setDaemon(true);
+        client.start();
+        return command;
+    }
+
+    /** The launcher's {@code Client} describes the protocol. */
+    private int send(String line, StringBuffer output) {
+        Path socket = home.folder().resolve("run/shell.sock");
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            DataOutputStream out = new DataOutputStream(Channels.newOutputStream(channel));
+            out.writeUTF("run");
+            out.writeUTF(line);
+            out.writeUTF(home.folder().toString());
+            DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
+            while (in.readUnsignedByte() != END_FRAME) {
+                output.append(new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8));
+            }
+            in.skipNBytes(Integer.BYTES);
+            return in.readInt();
+        } catch (IOException e) {
+            output.append("no answer: ").append(e);
+            return NO_ANSWER;
+        }
+    }
+
+    /** Begins to install or update a feature. */
+    Command deploy(String verb, TestFeature feature, String options) throws IOException {
+        return begin("feature %s '%s' --where '%s' %s".formatted(verb, feature.write(), feature.where(), options));
+    }
+
+    boolean isReady() throws InterruptedException {
+        return shell("status").code() == 0;
+    }
+
+    /** Lines for the framework's bundles and Config Admin's configurations. */
+    Set<String> inventory() throws InterruptedException {
+        return new TreeSet<>(shell("test:inventory").expect(0).output().lines().toList());
+    }
+
+    /** The values of {@link org.consort.containers.load.FrameworkProbe#position}; empty unless the node is an active member. */
+    Map<String, String> position() throws IOException, InterruptedException {
+        ConsortScript.Result answer = shell("test:position");
+        Properties lines = new Properties();
+        lines.load(new StringReader(answer.code() == 0 ? answer.output() : ""));
+        Map<String, String> position = new TreeMap<>();
+        lines.forEach((key, value) -> position.put((String) key, (String) value));
+        return position;
+    }
+
+    // ---- plug-ins
+
+    /** Makes this version of the feature misbehave here, until the returned file is deleted. */
+    Path order(TestFeature feature, Behaviour behaviour) throws IOException {
+        return Files.createFile(home.folder().resolveSibling(feature.plugin(home) + "." + behaviour));
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

@@ -1,0 +1,276 @@
+package org.consort.containers;
+
+import static org.consort.containers.FeatureNode.Behaviour.BE_UNHEALTHY;
+import static org.consort.containers.FeatureNode.Behaviour.BLOCK;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import org.consort.containers.FeatureNode.Behaviour;
+import org.consort.containers.FeatureNode.Command;
+import org.consort.containers.ReplicatedServiceTest.Teller;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Features in three containers. Each test begins with a group that runs some version of the feature {@code shop} and nothing else, and leaves it so
+ * for the next test. After a failure, the next test makes a new group.
+ */
+class FeaturesTest {
+
+    private static final int MORE_CALLS = 50;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private static Path folder;
+
+    private static Optional<FeatureGroup> shared = Optional.empty();
+    private static TestFeature shop;
+    private static int versions;
+
+    @RegisterExtension
+    static final AfterEachCallback REMOVE_AFTER_FAILURE = context -> {
+        if (context.getExecutionException().isPresent()) {
+            remove();
+        }
+    };
+
+    private FeatureGroup group;
+
+    /** The members, oldest first. */
+    private FeatureNode oldest;
+
+    private FeatureNode middle;
+    private FeatureNode youngest;
+
+    @BeforeEach
+    void provide_a_group() throws Exception {
+        if (shared.isEmpty()) {
+            List<TestHome> homes = TestHome.make(Files.createTempDirectory(folder, ""), "a", "b", "c");
+            shared = Optional.of(new FeatureGroup(homes, number -> List.of()));
+            shared.get().found();
+            shop = next("shop");
+            shared.get().named("a").deploy("install", shop, "").result().expect(0);
+        }
+        group = shared.get();
+        String[] names = group.awaitIdle().get("members").split(",", -1);
+        oldest = group.named(names[0]);
+        middle = group.named(names[1]);
+        youngest = group.named(names[2]);
+    }
+
+    @AfterAll
+    static void remove() throws Exception {
+        if (shared.isPresent()) {
+            shared.get().close();
+            shared = Optional.empty();
+        }
+    }
+
+    @Test
+    void a_requirement_that_one_member_lacks_leaves_no_bundle_anywhere() throws Exception {
+        TestFeature callers = callers().where("role=worker");
+        oldest.deploy("install", callers, "").result().expect(0);
+        TestFeature reader = next("reader").importing(Jars.LOAD);
+
+        oldest.deploy("install", reader, "--dry-run")
+                .result()
+                .expect(1)
+                .says("c: failed")
+                .says(Jars.LOAD);
+        group.assertRuns(shop, callers);
+        oldest.deploy("install", reader, "")
+                .result()
+                .expect(1)
+                .says("rolled back: c: ")
+                .says(Jars.LOAD);
+
+        group.assertRuns(shop, callers);
+        assertEquals(List.of(), group.starts(reader));
+        oldest.shell("feature remove callers").expect(0);
+        group.assertRuns(shop);
+    }
+
+    @Test
+    void a_failing_health_check_returns_all_members_to_the_previous_version_and_configuration() throws Exception {
+        TestFeature next = next("shop");
+        oldest.order(next, BE_UNHEALTHY);
+
+        middle.deploy("update", next, "--timeout 2").result().expect(1).says("the till is empty");
+
+        assertEquals(List.of(youngest, middle, oldest), group.starts(next));
+        group.assertRuns(shop);
+        youngest.shell("feature history --last 1").says("the till is empty");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BLOCK", "IGNORE_INTERRUPTS"})
+    void an_activator_that_blocks_ends_in_a_rollback(Behaviour blocking) throws Exception {
+        TestFeature next = next("shop");
+        Path order = middle.order(next, blocking);
+
+        oldest.deploy("update", next, "--timeout 2").result().expect(1).says("rolled back: " + middle + ": ");
+
+        assertEquals(List.of(youngest, middle), group.starts(next));
+        group.assertRunsAt(oldest, shop);
+        group.assertRunsAt(youngest, shop);
+        if (blocking == Behaviour.IGNORE_INTERRUPTS) {
+            // No framework can remove a bundle while its activator runs.
+            Files.delete(order);
+        }
+        group.assertRuns(shop);
+    }
+
+    @Test
+    void a_deployment_ends_without_its_submitter_which_carries_out_the_decision_before_it_is_ready() throws Exception {
+        TestFeature next = next("shop");
+        Path first = youngest.order(next, BLOCK);
+        Path absent = oldest.order(next, BLOCK);
+        Command update = oldest.deploy("update", next, "");
+        group.awaitStart(next, youngest);
+
+        oldest.kill();
+        update.result().expect(FeatureNode.NO_ANSWER);
+        Files.delete(first);
+        String last = group.awaitIdle(List.of(middle, youngest)).get("last");
+        assertEquals("COMMITTED UPDATE " + next.id(), last.strip());
+        shop = next;
+
+        oldest.start();
+        Await.until(
+                "the absent member starts the new version",
+                () -> {
+                    assertFalse(oldest.isReady());
+                    return group.starts(next).contains(oldest);
+                },
+                oldest.home::log);
+        assertFalse(oldest.isReady());
+        Files.delete(absent);
+        Await.until("it is ready", oldest::isReady, oldest.home::log);
+        group.assertRunsAt(oldest, shop);
+        group.assertRuns(shop);
+    }
+
+    @Test
+    void a_member_that_is_killed_with_the_new_version_returns_with_the_previous_one() throws Exception {
+        TestFeature next = next("shop");
+        middle.order(next, BLOCK);
+        Command update = oldest.deploy("update", next, "");
+        group.awaitStart(next, middle);
+
+        youngest.kill();
+        update.result().expect(1).says("rolled back: " + youngest + " left the group");
+        youngest.start();
+
+        Await.until("it is ready", youngest::isReady, youngest.home::log);
+        group.assertRunsAt(youngest, shop);
+        group.assertRuns(shop);
+        assertEquals(List.of(youngest, middle), group.starts(next));
+    }
+
+    @Test
+    void the_latest_features_run_again_after_all_nodes_were_stopped_even_if_the_founder_missed_them() throws Exception {
+        group.named("a").stop();
+        shop = next("shop");
+        group.named("b").deploy("update", shop, "").result().expect(0);
+        group.named("b").stop();
+        group.named("c").stop();
+
+        group.startStopped();
+
+        group.assertRuns(shop);
+    }
+
+    @Test
+    void replicated_services_are_updated_under_load_standbys_first_without_losing_or_repeating_a_call()
+            throws Exception {
+        TestFeature callers = callers();
+        oldest.deploy("install", callers, "").result().expect(0);
+        installRegistersWithPrimary(middle);
+        awaitMoreCalls();
+
+        TestFeature registers = next("registers").providingRegisters();
+        oldest.deploy("update", registers, "").result().expect(0);
+
+        assertEquals(List.of(youngest, oldest, middle), group.starts(registers));
+        awaitMoreCalls();
+        group.assertRuns(shop, callers, registers);
+        List<Teller> tellers = group.nodes.stream().map(FeaturesTest::teller).toList();
+        for (Teller teller : tellers) {
+            assertEquals("{}", teller.account("report").get("others"), "calls that failed");
+        }
+        ReplicatedServiceTest.assertNothingLost(tellers, () -> group.evidence(group.nodes));
+        oldest.shell("feature remove registers").expect(0);
+        oldest.shell("feature remove callers").expect(0);
+        group.assertRuns(shop);
+    }
+
+    /** The first replica of a service becomes its primary. */
+    private void installRegistersWithPrimary(FeatureNode primary) throws Exception {
+        TestFeature registers = next("registers").providingRegisters();
+        List<Path> orders = new ArrayList<>();
+        for (FeatureNode other : group.nodes) {
+            if (!other.equals(primary)) {
+                orders.add(other.order(registers, BLOCK));
+            }
+        }
+        Command install = primary.deploy("install", registers, "");
+        Await.until("a primary", () -> primary().isPresent(), install.output()::toString);
+        for (Path order : orders) {
+            Files.delete(order);
+        }
+        install.result().expect(0);
+        assertEquals(Optional.of(primary.name()), primary());
+    }
+
+    private Optional<String> primary() throws InterruptedException {
+        Matcher first = ReplicatedServiceTest.FIRST.matcher(
+                oldest.shell("service list --json").output());
+        return first.find() ? Optional.of(first.group(1)) : Optional.empty();
+    }
+
+    private void awaitMoreCalls() throws Exception {
+        for (FeatureNode node : group.nodes) {
+            long before = calls(node);
+            Await.until("more calls", () -> calls(node) > before + MORE_CALLS, node.home::log);
+        }
+    }
+
+    private static long calls(FeatureNode node) throws Exception {
+        return Long.parseLong(teller(node).account("report").get("acknowledged"));
+    }
+
+    private static Teller teller(FeatureNode node) {
+        return command -> ReplicatedServiceTest.account(
+                node.shell("test:account " + command).output());
+    }
+
+    private static TestFeature next(String name) {
+        return new TestFeature(folder, name, ++versions);
+    }
+
+    /** A feature with a bundle that exports the interface of the cash registers, and calls them. */
+    private static TestFeature callers() throws IOException {
+        Map<String, String> headers = Map.of(
+                "Bundle-SymbolicName", "tellers",
+                "Export-Package", Jars.LOAD,
+                "Import-Package", "org.osgi.framework,org.consort,org.consort.service",
+                "Only-Calls", "true");
+        Path jar = folder.resolve("tellers-1.jar");
+        Jars.bundle(jar, headers, Jars.LOAD, "ServiceLoad", "CashRegister", "CashRegisterObject");
+        return next("callers").bundle("org.example:tellers:1");
+    }
+}

@@ -1,0 +1,68 @@
+package org.consort.containers;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.consort.containers.faults.HostNetwork;
+
+/** The faults of a group that has a host for each member. */
+final class NodeFaults {
+
+    enum Fault {
+        KILL,
+        PAUSE,
+        /** The members that are cut off still reach each other. */
+        PARTITION
+    }
+
+    private final FeatureGroup group;
+    private final HostNetwork network;
+    private final Map<FeatureNode, Fault> faults = new LinkedHashMap<>();
+
+    NodeFaults(FeatureGroup group, HostNetwork network) {
+        this.group = group;
+        this.network = network;
+    }
+
+    void inflict(Fault fault, FeatureNode victim) throws IOException, InterruptedException {
+        switch (fault) {
+            case KILL -> victim.kill();
+            case PAUSE -> victim.signal("STOP");
+            case PARTITION -> network.moveToOtherSwitch(host(victim));
+        }
+        faults.put(victim, fault);
+    }
+
+    boolean harms(FeatureNode node) {
+        return faults.containsKey(node);
+    }
+
+    List<FeatureNode> unharmed() {
+        return group.nodes.stream().filter(node -> !harms(node)).toList();
+    }
+
+    /** Lets the faults last for this time, and ends them. */
+    void healAfter(Duration duration) throws Exception {
+        long end = System.nanoTime() + duration.toNanos();
+        Await.until("the end of the faults", () -> System.nanoTime() > end, () -> "");
+        heal();
+    }
+
+    /** Ends all faults. Does not wait for the members to return. */
+    void heal() throws IOException, InterruptedException {
+        for (FeatureNode victim : faults.keySet()) {
+            switch (faults.get(victim)) {
+                case KILL -> victim.start();
+                case PAUSE -> victim.signal("CONT");
+                case PARTITION -> network.connect(host(victim));
+            }
+        }
+        faults.clear();
+    }
+
+    private int host(FeatureNode node) {
+        return group.nodes.indexOf(node) + 1;
+    }
+}

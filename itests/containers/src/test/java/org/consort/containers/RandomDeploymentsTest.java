@@ -1,0 +1,287 @@
+package org.consort.containers;
+
+import static org.consort.containers.ThirdPartyFeatures.EVENTS;
+import static org.consort.containers.ThirdPartyFeatures.PROPERTIES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.consort.containers.FeatureNode.Behaviour;
+import org.consort.containers.FeatureNode.Command;
+import org.consort.containers.faults.HostNetwork;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Random installations, updates and removals at five containers, while up to two of them are killed, paused or cut off. After each one, the test
+ * compares what the members run with what the submitters were told. The seed fixes the random choices, but not the timing.
+ */
+@Tag("outside")
+class RandomDeploymentsTest {
+
+    private static final int DEPLOYMENTS = Integer.getInteger("consort.deployments", 200);
+    private static final long SEED = Long.getLong("consort.seed", System.nanoTime());
+    private static final int SIZE = 5;
+    private static final int SUSPICION_MILLIS = 1000;
+
+    /** A fault comes after a random number of lines of progress. An installation prints about this many. */
+    private static final int PROGRESS_LINES = 19;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    private final Random random = new Random(SEED);
+    private final Map<String, Integer> counts = new TreeMap<>();
+    private Map<String, TestFeature> installed = Map.of();
+    private long revision;
+    private ThirdPartyFeatures features;
+    private FeatureGroup group;
+    private NodeFaults faults;
+
+    /** What a submitter was told. */
+    private enum Answer {
+        COMMITTED,
+        ROLLED_BACK,
+        REFUSED,
+        UNKNOWN;
+
+        static Answer of(ConsortScript.Result result) {
+            if (result.code() == 0) {
+                return COMMITTED;
+            } else if (result.code() == FeatureNode.NO_ANSWER || result.output().contains("outcome unknown")) {
+                return UNKNOWN;
+            } else if (result.output().contains("; rolled back: ")) {
+                return ROLLED_BACK;
+            }
+            assertTrue(result.output().matches("(?s).*(rejected, nothing|not executed: ).*"), result.output());
+            return REFUSED;
+        }
+    }
+
+    /** Why a change must fail. */
+    private enum Flaw {
+        NONE,
+        UNRESOLVED,
+        THROWS,
+        /** At one member. The change may succeed if that member leaves. */
+        UNHEALTHY
+    }
+
+    /** A change of one feature. Without a next version, it is a removal. */
+    private record Change(String verb, String name, Optional<TestFeature> next, Flaw flaw) {
+
+        Command submit(FeatureNode submitter) throws IOException {
+            return next.isEmpty()
+                    ? submitter.begin("feature remove " + name)
+                    : submitter.deploy(verb, next.get(), flaw == Flaw.UNHEALTHY ? "--timeout 1" : "");
+        }
+
+        Map<String, TestFeature> appliedTo(Map<String, TestFeature> before) {
+            Map<String, TestFeature> after = new TreeMap<>(before);
+            after.compute(name, (key, previous) -> next.orElse(null));
+            return after;
+        }
+
+        @Override
+        public String toString() {
+            return verb + " " + next.map(TestFeature::toString).orElse(name) + (flaw == Flaw.NONE ? "" : " " + flaw);
+        }
+    }
+
+    @Test
+    void all_members_run_what_the_submitters_were_told_whenever_the_group_is_idle() throws Exception {
+        System.out.println("features: seed " + SEED + " (-Dconsort.seed), homes in " + folder);
+        // The archive of classes shortens each restart.
+        ConsortScript.run("prepare").expect(0);
+        features = new ThirdPartyFeatures(folder);
+        try (HostNetwork network = new HostNetwork(SIZE);
+                FeatureGroup members = new FeatureGroup(homes(), number -> network.prefix(number + 1))) {
+            group = members;
+            faults = new NodeFaults(group, network);
+            group.found();
+            for (int number = 1; number <= DEPLOYMENTS; number++) {
+                deploy(number);
+            }
+            faults.heal();
+            group.assertRuns(installed.values().toArray(TestFeature[]::new));
+        } finally {
+            System.out.println("features: seed " + SEED + ": " + counts);
+        }
+    }
+
+    private List<TestHome> homes() throws IOException {
+        List<String> addresses = IntStream.rangeClosed(1, SIZE)
+                .mapToObj(host -> HostNetwork.address(host) + ":" + HostNetwork.PORT)
+                .toList();
+        List<TestHome> homes = TestHome.make(folder, addresses, "n1", "n2", "n3", "n4", "n5");
+        for (TestHome home : homes) {
+            home.addToGroup(
+                    "suspicion.timeout.ms = " + SUSPICION_MILLIS, "damping.ms = 0", "security.unprotected = true");
+        }
+        return homes;
+    }
+
+    private void deploy(int number) throws Exception {
+        long began = System.nanoTime();
+        String view = group.awaitIdle(faults.unharmed()).get("view");
+        FeatureNode submitter = any(faults.unharmed());
+        Change change = change(number);
+        System.out.println(number + ": " + change + " at " + submitter);
+        Command command = change.submit(submitter);
+        boolean disturbed = random.nextInt(5) < 2;
+        if (disturbed) {
+            disturb(command, submitter);
+        }
+        ConsortScript.Result result = command.result();
+        Answer answer = Answer.of(result);
+        // On a busy machine, members are also suspected without a fault.
+        checkAnswer(
+                change, result, disturbed || !view.equals(submitter.position().get("view")));
+        if (random.nextBoolean()) {
+            faults.heal();
+        }
+        checkMembers(change, answer);
+        count(change.verb());
+        count(answer.name());
+        System.out.println("    " + answer + " after " + (System.nanoTime() - began) / 1_000_000 + " ms");
+    }
+
+    // ---- changes
+
+    private Change change(int number) throws IOException {
+        String name = any(ThirdPartyFeatures.NAMES);
+        if (installed.containsKey(name) && random.nextInt(3) == 0) {
+            boolean isNeeded = name.equals(EVENTS) && installed.containsKey(PROPERTIES);
+            return new Change("remove", name, Optional.empty(), isNeeded ? Flaw.UNRESOLVED : Flaw.NONE);
+        }
+        TestFeature next = features.version(name, number, random::nextInt);
+        // Only the members that are present can veto a change. So whatever does not resolve must fail at three of the
+        // five.
+        if (!name.equals(EVENTS) && random.nextInt(3) == 0) {
+            next.where(any(List.of("role=worker", "zone=east")));
+        }
+        boolean lacksEvents = name.equals(PROPERTIES) && !installed.containsKey(EVENTS);
+        Flaw flaw = lacksEvents ? Flaw.UNRESOLVED : spoil(next);
+        return new Change(installed.containsKey(name) ? "update" : "install", name, Optional.of(next), flaw);
+    }
+
+    /** Gives one version in five a flaw. */
+    private Flaw spoil(TestFeature next) throws IOException {
+        Flaw flaw = random.nextInt(5) > 0 ? Flaw.NONE : any(List.of(Flaw.UNRESOLVED, Flaw.THROWS, Flaw.UNHEALTHY));
+        switch (flaw) {
+            case UNRESOLVED -> next.importing("org.example.missing");
+            case THROWS -> {
+                for (FeatureNode node : group.nodes) {
+                    node.order(next, Behaviour.THROW);
+                }
+            }
+            case UNHEALTHY ->
+                any(faults.unharmed().stream()
+                                .filter(node -> group.selects(next, node))
+                                .toList())
+                        .order(next, Behaviour.BE_UNHEALTHY);
+            case NONE -> {}
+        }
+        return flaw;
+    }
+
+    // ---- faults
+
+    /** At a random point of the deployment, harms one or two members, or lets the absent ones return. */
+    private void disturb(Command command, FeatureNode submitter) throws Exception {
+        int lines = random.nextInt(PROGRESS_LINES);
+        Await.until(
+                "progress",
+                () -> command.code().isDone()
+                        || progress(command) >= lines,
+                command.output()::toString);
+        String moment = moment(command);
+        int spare = faults.unharmed().size() - (SIZE / 2 + 1);
+        if (random.nextInt(3) > spare) {
+            faults.heal();
+            count("return " + moment);
+            return;
+        }
+        for (int victims = 1 + random.nextInt(4) / 3; victims > 0 && spare > 0; victims--, spare--) {
+            NodeFaults.Fault fault = any(List.of(NodeFaults.Fault.values()));
+            FeatureNode victim = any(faults.unharmed());
+            faults.inflict(fault, victim);
+            System.out.println("    " + fault + " " + victim + " " + moment);
+            count(fault.name());
+            count("fault " + moment);
+        }
+        endFaultsThatDelay(submitter);
+    }
+
+    /** Some faults end at about the time when they are noticed. A submitter can answer only when it is back. */
+    private void endFaultsThatDelay(FeatureNode submitter) throws Exception {
+        if (random.nextInt(4) == 0) {
+            faults.healAfter(Duration.ofMillis(random.nextInt(2 * SUSPICION_MILLIS)));
+        } else if (faults.harms(submitter)) {
+            group.awaitIdle(faults.unharmed());
+            faults.heal();
+        }
+    }
+
+    /** Of the transfer, only the first and the last line count. */
+    private static long progress(Command command) {
+        return command.output().toString().lines().filter(line -> !line.matches("transferred [2-9]0 %.*")).count();
+    }
+
+    /** The phase that the submitter has reported last. */
+    private static String moment(Command command) {
+        String output = command.output().toString();
+        if (command.code().isDone()) {
+            return "after the end";
+        } else if (output.contains("committing") || output.contains("rolling back")) {
+            return "after the decision";
+        }
+        return output.contains("starting") ? "while starting" : "before starting";
+    }
+
+    // ---- checks
+
+    /** A flawed change never commits. Without a fault, a sound one always does. */
+    private static void checkAnswer(Change change, ConsortScript.Result result, boolean disturbed) {
+        if (!disturbed) {
+            Answer expected = change.flaw() == Flaw.NONE ? Answer.COMMITTED : Answer.ROLLED_BACK;
+            assertEquals(expected, Answer.of(result), change + ": " + result.output());
+        } else if (change.flaw() == Flaw.UNRESOLVED || change.flaw() == Flaw.THROWS) {
+            assertNotEquals(Answer.COMMITTED, Answer.of(result), change + ": " + result.output());
+        }
+    }
+
+    /** If the submitter does not know the outcome, the members must agree with the history. */
+    private void checkMembers(Change change, Answer answer) throws Exception {
+        List<FeatureNode> members = faults.unharmed();
+        Map<FeatureNode, Set<String>> inventories = group.idleInventories(members);
+        long decided = Long.parseLong(group.awaitIdle(members).get("revision"));
+        if (answer == Answer.COMMITTED || (answer == Answer.UNKNOWN && decided > revision)) {
+            installed = change.appliedTo(installed);
+            revision++;
+        }
+        assertEquals(List.of(), group.differences(inventories, installed.values()), change + ": " + answer);
+        assertEquals(revision, decided, "the number of committed deployments");
+        count("checks of " + members.size() + " members");
+    }
+
+    private <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private void count(String event) {
+        counts.merge(event, 1, Integer::sum);
+    }
+}
