@@ -136,6 +136,8 @@ final class Rollout {
         // The new version may have killed it. An update that continued would then kill one member after the other.
         if (before.step() == Step.STARTING || before.step() == Step.HEALTHY) {
             fail(member.name() + " left the group after it had begun to run the new version");
+        } else if (phase == Phase.STARTING && proposal.addsVersion() && !isVerified()) {
+            fail("all members that were to start the new version have left the group");
         }
     }
 
@@ -241,10 +243,6 @@ final class Rollout {
 
     /** The second decision: healthy everywhere. */
     private void commit(List<Participant> members) {
-        if (proposal.addsVersion() && !isVerified()) {
-            fail("all members that were to start the new version have left the group");
-            return;
-        }
         phase = Phase.COMMITTING;
         members.forEach(this::include);
     }
