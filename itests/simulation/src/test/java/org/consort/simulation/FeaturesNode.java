@@ -64,13 +64,16 @@ final class FeaturesNode {
         }
     }
 
-    private void detach() {
+    /** Detaches the runtime with this probability. It comes back at once, later, or only when the group is at rest. */
+    void mayDetach(double probability) {
+        if (!isAttached() || !run.strikes(random, probability)) {
+            return;
+        }
         process.trace(() -> "detaches its runtime");
         attachment.ifPresent(Registration::close);
         attachment = Optional.empty();
-        wasReady = false;
         wasDetached = true;
-        process.after(random.between(0, random.chance(0.5) ? 5 : 1_500), () -> {
+        process.after(random.between(0, random.pick(List.of(5, 5, 1_000, 20_000))), () -> {
             if (!run.isHealed()) {
                 attach();
             }
@@ -81,14 +84,15 @@ final class FeaturesNode {
         if (run.isHealed() || run.checker.violation().isPresent()) {
             return;
         }
-        if (isAttached() && run.strikes(random, 0.005)) {
-            detach();
-        }
+        mayDetach(0.004);
         boolean isFree = features.current().isEmpty() || random.chance(0.03);
         boolean mayLoseFeatures = features.members().size() < FeaturesRun.NODES
                 && !replica.map(each -> each.line().hasChanged).orElse(false);
         if (isFree && (run.isImpatient || !mayLoseFeatures)) {
-            submit(FeaturesRequest.draw(random, features.installed(), run.nextVersion(), run.hasFaults));
+            FeatureChange change = FeaturesRequest.draw(random, features.installed(), run.nextVersion(), run.hasFaults);
+            submit(change);
+            // No other member could check this version.
+            mayDetach(change.where().equals(Optional.of("name=" + name())) ? 0.5 : 0);
         }
         process.after(random.between(0, 150), this::act);
     }

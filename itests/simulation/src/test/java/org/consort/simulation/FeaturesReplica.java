@@ -75,6 +75,13 @@ final class FeaturesReplica implements StateMachine {
                     if (method.getName().equals("submit")) {
                         return submit((ByteBuffer) with[0], (Delivery) with[1]);
                     }
+                    if (method.getName().equals("execute")) {
+                        Runnable task = (Runnable) with[0];
+                        with[0] = (Runnable) () -> {
+                            task.run();
+                            run.checker.checkReadiness(this);
+                        };
+                    }
                     if (method.getName().equals("callAfter")) {
                         long nanos = (long) with[0] * SECOND_MILLIS / 1_000;
                         with[0] = run.flaw == FeaturesFlaw.LOSES_TIMERS ? nanos * 1_000_000 : nanos;
@@ -156,5 +163,8 @@ final class FeaturesReplica implements StateMachine {
     @Override
     public void stop() {
         machine.stop();
+        // This may be an update of the model, and then no state machine sees the runtime go.
+        FeaturesNode node = node();
+        node.process.after(0, () -> node.mayDetach(0.3));
     }
 }

@@ -55,6 +55,11 @@ class FeaturesTest {
     }
 
     @Test
+    void an_update_stops_when_the_last_member_that_it_selects_has_left() {
+        pass(22, 1);
+    }
+
+    @Test
     void nothing_is_rolled_back_without_a_fault() {
         FeaturesRun run = new FeaturesRun(2, FeaturesFlaw.NONE, false);
         simulate(run, schedule(2).faults(new Schedule.Timed[0]), Trace.none()).orThrow("FeaturesTest");
