@@ -236,7 +236,8 @@ final class FeatureStore {
                     temporary,
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                     permissions("rw-------"))) {
-                file.transferFrom(Channels.newChannel(content), 0, BundleArtifact.MAX_BYTES + 1L);
+                // FileChannel.transferFrom would swallow an error that follows the first bytes, such as a full disk.
+                content.transferTo(Channels.newOutputStream(file));
                 file.force(true);
             }
         } catch (IOException e) {

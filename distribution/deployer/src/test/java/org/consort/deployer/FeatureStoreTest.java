@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,6 +67,26 @@ class FeatureStoreTest {
     void a_jar_with_another_digest_is_not_stored() {
         assertFails(() -> store().prepare(withSource(first, "owe")), "does not match its SHA-256");
         assertFalse(Files.exists(jar(first)));
+    }
+
+    @Test
+    void an_error_in_the_middle_of_a_file_is_reported() {
+        InputStream failing = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                throw new IOException("No space left on device");
+            }
+
+            @Override
+            public int read(byte[] to, int offset, int length) throws IOException {
+                return read();
+            }
+        };
+        FeatureTask.JarSource source = bundle -> new SequenceInputStream(new ByteArrayInputStream(bytes("o")), failing);
+
+        assertFails(
+                () -> store().prepare(new FeatureTask(first.all(), List.of(), source, first.timeout())),
+                "No space left");
     }
 
     @Test
