@@ -121,11 +121,12 @@ final class FeatureGroup implements AutoCloseable {
 
     /** What the members lack, and what they have too much, if they should run these features. */
     List<String> differences(Map<FeatureNode, Set<String>> inventories, Collection<TestFeature> features)
-            throws IOException {
+            throws Exception {
         List<String> differences = new ArrayList<>();
         for (FeatureNode node : inventories.keySet()) {
             Set<String> expected = new TreeSet<>(base.get(node));
             for (TestFeature feature : features) {
+                expected.addAll(feature.files());
                 if (selects(feature, node)) {
                     expected.addAll(feature.inventory());
                 }

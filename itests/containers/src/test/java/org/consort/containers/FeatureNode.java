@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /**
  * A container in its own process, to which features are deployed. Commands go straight to the socket of its shell: that also reaches into a
@@ -158,9 +159,18 @@ final class FeatureNode {
         return shell("status").code() == 0;
     }
 
-    /** Lines for the framework's bundles and Config Admin's configurations. */
+    /** Lines for the framework's bundles, Config Admin's configurations, and the files that the node stores for features. */
     Set<String> inventory() throws InterruptedException {
-        return new TreeSet<>(shell("test:inventory").expect(0).output().lines().toList());
+        Set<String> lines =
+                new TreeSet<>(shell("test:inventory").expect(0).output().lines().toList());
+        Stream.ofNullable(home.folder()
+                        .resolve("data/features/" + TestHome.GROUP)
+                        .toFile()
+                        .list())
+                .flatMap(Stream::of)
+                .filter(file -> !file.equals("index"))
+                .forEach(file -> lines.add("file " + file));
+        return lines;
     }
 
     /** The values of {@link org.consort.containers.load.FrameworkProbe#position}; empty unless the node is an active member. */

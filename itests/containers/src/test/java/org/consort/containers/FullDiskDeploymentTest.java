@@ -13,6 +13,7 @@ import java.util.List;
 import org.consort.containers.FeatureNode.Behaviour;
 import org.consort.containers.FeatureNode.Command;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,11 @@ class FullDiskDeploymentTest {
     private FeatureNode youngest;
     private TestFeature previous;
     private TestFeature next;
+
+    @BeforeAll
+    static void archive_the_classes_for_faster_starts() throws Exception {
+        ConsortScript.run("prepare").expect(0);
+    }
 
     @BeforeEach
     void install_a_feature() throws Exception {

@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -113,8 +116,18 @@ final class TestFeature {
         return lines;
     }
 
+    /** What the feature adds to the inventory of every member, because each one stores all jars. */
+    Set<String> files() throws IOException, NoSuchAlgorithmException {
+        Set<String> lines = new TreeSet<>();
+        for (Path jar : bundles.values()) {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
+            lines.add("file " + HexFormat.of().formatHex(digest) + ".jar");
+        }
+        return lines;
+    }
+
     /** How an inventory shows this jar when it is active. */
-    static String inventoryLine(Path jar) throws IOException {
+    private static String inventoryLine(Path jar) throws IOException {
         try (JarFile file = new JarFile(jar.toFile())) {
             Attributes main = file.getManifest().getMainAttributes();
             return "bundle " + main.getValue("Bundle-SymbolicName").split(";", -1)[0] + " "
