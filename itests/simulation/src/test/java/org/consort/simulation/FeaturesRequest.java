@@ -33,7 +33,10 @@ final class FeaturesRequest {
     private static final List<String> CONDITIONS = List.of("", "name=b", "name=a or name=e", "not name=c");
     private static final int SHARED_JARS = 4;
 
-    /** Each word of a jar has this mark, the jar's number and its own position. So a chunk is recognized without decoding its entry. */
+    /**
+     * Each word of a jar has its position, the jar's number and this mark. So a chunk is recognized without decoding its entry. The mark
+     * comes last, where other entries have the high bytes of a number, or text.
+     */
     private static final long MARK = 0x7A5CL;
 
     final MemberId submitter;
@@ -84,7 +87,7 @@ final class FeaturesRequest {
         int words = number % 61 == 9 ? 75_000 : number % 13 == 1 ? 9_000 : number % 29 == 6 ? 8_192 : 1 + number % 50;
         ByteBuffer jar = ByteBuffer.allocate(words * Long.BYTES);
         for (long word = 0; word < words; word++) {
-            jar.putLong(MARK << 48 | (long) number << 24 | word);
+            jar.putLong(word << 40 | (long) number << 16 | MARK);
         }
         return jar.array();
     }
@@ -92,11 +95,11 @@ final class FeaturesRequest {
     /** Identifies the chunk that an entry ends with, if any. */
     static OptionalLong chunkIn(ByteBuffer entry) {
         long last = entry.remaining() < Long.BYTES ? 0 : entry.duplicate().getLong(entry.limit() - Long.BYTES);
-        return last >>> 48 == MARK ? OptionalLong.of(last) : OptionalLong.empty();
+        return (last & 0xFFFF) == MARK ? OptionalLong.of(last) : OptionalLong.empty();
     }
 
     /** The ID of the bundle that a chunk belongs to. */
     static String bundleOf(long chunk) {
-        return "test:jar" + (chunk >> 24 & 0xFFFFFF) + ":1";
+        return "test:jar" + (chunk >> 16 & 0xFFFFFF) + ":1";
     }
 }
