@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
@@ -43,6 +44,9 @@ import org.consort.spi.feature.StoredFeatures;
  *       to wait for every disk would block it forever if one is gone. The change is based on the features without the commit, and one of
  *       the two must be given up.
  * </ol>
+ *
+ * <p>A group in memory continues from an older copy if all members of its newest view die. That rewinds the log, and every model loses
+ * what those members had decided. The simulator checks that this was allowed. From then on, only termination is checked here.
  */
 final class FeaturesChecker {
 
@@ -52,6 +56,7 @@ final class FeaturesChecker {
         boolean hasChanged;
 
         private final Map<Long, List<Object>> states = new HashMap<>();
+        private final Map<Long, List<Member>> views = new HashMap<>();
         private final Map<Long, FeaturesDeployment> deployments = new HashMap<>();
         private FeatureSet replayed = FeatureSet.EMPTY;
     }
@@ -73,6 +78,7 @@ final class FeaturesChecker {
 
     private final List<FeaturesDeployment> mustSurvive = new ArrayList<>();
     private Optional<String> violation = Optional.empty();
+    private boolean isRewound;
 
     FeaturesChecker(Map<String, StoredFeatures> disks) {
         this.disks = disks;
@@ -83,7 +89,7 @@ final class FeaturesChecker {
     }
 
     void require(boolean condition, Supplier<String> otherwise) {
-        if (!condition && violation.isEmpty()) {
+        if (!condition && violation.isEmpty() && !isRewound) {
             violation = Optional.of(otherwise.get());
             nodes.values().stream().findAny().ifPresent(node -> node.process.trace(() -> "!!! " + violation.get()));
         }
@@ -91,6 +97,10 @@ final class FeaturesChecker {
 
     private void count(String what) {
         counts.merge(what, 1, Integer::sum);
+    }
+
+    boolean isRewound() {
+        return isRewound;
     }
 
     boolean wasCommitted(FeatureDefinition version) {
@@ -131,7 +141,10 @@ final class FeaturesChecker {
     /** The deployment that is in progress at a replica. */
     Optional<FeaturesDeployment> current(FeaturesReplica at) {
         observe(at);
-        return at.features.current().map(each -> at.line().deployments.get(each.id()));
+        return at.features
+                .current()
+                .filter(each -> !isRewound)
+                .map(each -> at.line().deployments.get(each.id()));
     }
 
     private void observe(FeaturesReplica at) {
@@ -139,7 +152,9 @@ final class FeaturesChecker {
         at.node().wasReady &= known != null;
         Features api = at.features;
         Line line = at.line();
-        if (at.index < 0) {
+        isRewound |= at.index >= 0
+                && !line.views.computeIfAbsent(at.index, index -> at.view).equals(at.view);
+        if (at.index < 0 || isRewound) {
             return;
         }
         List<Deployment> history = api.history();

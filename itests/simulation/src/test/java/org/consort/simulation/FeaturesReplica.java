@@ -102,7 +102,7 @@ final class FeaturesReplica implements StateMachine {
         CompletableFuture<Outcome<ByteBuffer>> result = run.strikes(random, run.busyShare)
                 ? CompletableFuture.completedFuture(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "the queue is full"))
                 : context.submit(entry, level);
-        if (chunk.isEmpty()) {
+        if (chunk.isEmpty() || run.checker.isRewound()) {
             return result;
         }
         FeaturesDeployment deployment = run.checker.current(this).orElseThrow();

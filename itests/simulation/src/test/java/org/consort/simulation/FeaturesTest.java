@@ -44,7 +44,8 @@ class FeaturesTest {
         }
         assertTrue(counts.getOrDefault("acknowledged", 0) >= 10 * seeds, counts.toString());
         assertTrue(counts.getOrDefault("committed RESTORE", 0) >= seeds / 8, counts.toString());
-        assertTrue(counts.getOrDefault("blocked", 0) <= seeds / 8, counts.toString());
+        assertTrue(
+                counts.getOrDefault("blocked", 0) + counts.getOrDefault("rewound", 0) <= seeds / 8, counts.toString());
     }
 
     @Test
@@ -99,6 +100,7 @@ class FeaturesTest {
                     .orThrow("-Dtest=FeaturesTest#features_pass_fixed_seeds -Dconsort.features=1 -Dconsort.trace=20000"
                             + " -Dconsort.features.first=" + seed);
             run.checker.counts.forEach((what, count) -> counts.merge(what, count, Integer::sum));
+            counts.merge("rewound", run.checker.isRewound() ? 1 : 0, Integer::sum);
             counts.merge("blocked", run.isBlocked() ? 1 : 0, Integer::sum);
         });
         System.out.println("features: " + counts);
