@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,18 @@ class ProcessesTest {
         home.run("stop").expect(0).says("stopped");
         home.run("status").expect(1);
         assertFalse(Files.exists(home.folder().resolve("run/shell.sock")));
+    }
+
+    @Test
+    void stop_does_not_repeat_the_warning_of_an_earlier_stop() throws Exception {
+        TestHome home = make("a").get(0);
+        home.run("start", "--wait", "90").expect(0);
+        Files.writeString(
+                home.folder().resolve("log/consort.log"), "CONSORT-H709 earlier\n", StandardOpenOption.APPEND);
+
+        String output = home.run("stop").expect(0).says("had the only copy").output();
+
+        assertFalse(output.contains("earlier"), output);
     }
 
     @Test
