@@ -92,28 +92,29 @@ public final class DeploymentProgress {
                 once("transferred " + step * 100 / steps + " % of " + (state.totalBytes() + KIB - 1) / KIB + " KiB");
             }
         }
+        boolean removes = state.action() == Deployment.Action.REMOVE;
         for (MemberResult member : state.members()) {
             // One entry can end a step and begin the next one. What has ended is reported first.
             boolean isStarting = member.step() == Deployment.Step.STARTING;
-            report(isStarting ? new MemberResult(member.member(), Deployment.Step.INSTALLED, "") : member);
+            report(isStarting ? new MemberResult(member.member(), Deployment.Step.INSTALLED, "") : member, removes);
         }
         switch (state.phase()) {
             case STARTING -> {
-                once("resolved everywhere; starting");
-                state.members().forEach(this::report);
+                once("resolved everywhere; " + (removes ? "stopping" : "starting"));
+                state.members().forEach(member -> report(member, removes));
             }
-            case COMMITTING -> once("healthy everywhere; committing");
+            case COMMITTING -> once((removes ? "stopped" : "healthy") + " everywhere; committing");
             case ROLLING_BACK -> once(state.dryRun() ? "cleaning up" : "rolling back");
             default -> {}
         }
     }
 
-    private void report(MemberResult member) {
+    private void report(MemberResult member, boolean removes) {
         String step = switch (member.step()) {
             case WAITING -> "waiting";
             case INSTALLED -> "resolved";
-            case STARTING -> "starting";
-            case HEALTHY -> "healthy";
+            case STARTING -> removes ? "stopping" : "starting";
+            case HEALTHY -> removes ? "stopped" : "healthy";
             case FAILED -> "failed";
             case LEFT -> "left the group";
         };

@@ -82,7 +82,8 @@ final class FeatureStore {
         for (BundleArtifact bundle : set.bundles()) {
             if (!isIntact(jar(bundle), bundle)) {
                 throw new IOException("the stored jar of bundle " + bundle.id() + " is missing or damaged: copy "
-                        + jar(bundle) + " from another node, or delete its folder to discard this node's features");
+                        + jar(bundle) + " from another node. If no node has it, move the folder " + folder
+                        + " away, and install all features again");
             } else if (!jars.containsKey(bundle.sha256())) {
                 jars.put(
                         bundle.sha256(),

@@ -101,8 +101,10 @@ final class FeatureRecovery {
     private void pause(String problem) {
         ticksLeft = pauseTicks;
         pauseTicks = Math.min(2 * pauseTicks, MAX_PAUSE_TICKS);
-        activity = "this node has newer features on disk than the group, and keeps trying to restore them: " + problem
-                + ". It gives them up when you install, update or remove a feature";
+        activity = hasRead
+                ? "this node has newer features on disk than the group, and keeps trying to restore them: " + problem
+                        + ". If you install, update or remove a feature now, this node deletes them"
+                : "this node can't read the features on its disk, and keeps trying: " + problem;
     }
 
     boolean needsTicks() {

@@ -120,7 +120,7 @@ final class FeatureState {
         if (runners().findAny().isEmpty()) {
             throw new DeclinedException(
                     FeatureError.NO_MEMBER_SELECTED,
-                    "no member can run features yet: wait until a container of the group is ready");
+                    "no member can run features yet: 'consort status' at a container of the group shows why");
         }
         if (feature.isPresent() && runners().noneMatch(feature.get()::selects)) {
             throw new DeclinedException(

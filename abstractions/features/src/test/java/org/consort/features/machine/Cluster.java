@@ -141,6 +141,9 @@ final class Cluster extends ModelCluster<Cluster.Node> {
 
         @Override
         public CompletableFuture<Optional<StoredFeatures>> storedAfter(long revision) {
+            if (fails.test("read")) {
+                return CompletableFuture.failedFuture(new IOException("no read"));
+            }
             return CompletableFuture.completedFuture(
                     Optional.of(disk).filter(stored -> stored.features().revision() > revision));
         }

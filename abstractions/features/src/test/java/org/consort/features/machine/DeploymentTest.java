@@ -22,6 +22,7 @@ import org.consort.feature.Deployment.Step;
 import org.consort.feature.FeatureArchive;
 import org.consort.feature.FeatureError;
 import org.consort.features.machine.Cluster.Node;
+import org.consort.spi.feature.DeploymentProgress;
 import org.junit.jupiter.api.Test;
 
 class DeploymentTest {
@@ -66,6 +67,22 @@ class DeploymentTest {
         assertTrue(done(cluster.submit(remove("shop"))).succeeded());
         assertAllRun("[]");
         assertTrue(cluster.node(0).save().length < Jars.CHUNK_BYTES);
+    }
+
+    @Test
+    void a_removal_reports_that_the_members_stop_the_feature() throws InterruptedException {
+        installOne();
+        List<String> lines = new ArrayList<>();
+        DeploymentProgress progress = new DeploymentProgress(cluster.node(0).features(), remove("shop"), lines::add);
+        cluster.settle();
+
+        assertTrue(progress.follow(Duration.ZERO));
+        assertTrue(lines.containsAll(List.of("  m1: stopping", "  m1: stopped")), lines::toString);
+        assertEquals(
+                List.of(),
+                lines.stream()
+                        .filter(line -> line.matches(".*(starting|healthy).*"))
+                        .toList());
     }
 
     @Test
@@ -283,6 +300,19 @@ class DeploymentTest {
         cluster.node(0).fails = call -> false;
         cluster.tick(10);
         assertAllRun(RUNS_TWO);
+    }
+
+    @Test
+    void a_founder_that_can_not_read_its_disk_does_not_suggest_a_change_that_would_be_refused() {
+        cluster = new Cluster(1);
+        cluster.node(0).fails = "read"::equals;
+        cluster.node(0).attach();
+        cluster.settle();
+
+        assertEquals(
+                Optional.of("this node can't read the features on its disk, and keeps trying: no read"),
+                cluster.node(0).features().whyNotReady());
+        assertTrue(cluster.submit(install(ONE)).isCompletedExceptionally());
     }
 
     @Test
