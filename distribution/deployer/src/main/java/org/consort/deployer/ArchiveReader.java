@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -32,6 +33,10 @@ import org.osgi.service.component.annotations.Reference;
 public final class ArchiveReader implements FeatureReader {
 
     private static final String DOCUMENT = "feature.json";
+
+    /** Names a document in messages if the name of its file is unknown. */
+    private static final String UNNAMED = "the document";
+
     private static final int MAX_JSON_BYTES = 3 * FeatureDefinition.MAX_JSON_CHARS;
     private static final int MAX_ZIP_ENTRIES = 4 * FeatureDefinition.MAX_BUNDLES;
 
@@ -78,7 +83,7 @@ public final class ArchiveReader implements FeatureReader {
 
     @Override
     public FeatureArchive read(InputStream content, Consumer<String> progress) throws IOException {
-        return read(DOCUMENT, content, path -> Optional.empty(), maven(List.of(), progress));
+        return read(UNNAMED, content, path -> Optional.empty(), maven(List.of(), progress));
     }
 
     /** Reads a jar, if the file exists. */
@@ -93,6 +98,11 @@ public final class ArchiveReader implements FeatureReader {
 
     private MavenRepositories maven(List<URI> first, Consumer<String> progress) throws IOException {
         try {
+            for (URI given : first) {
+                if (MavenRepositories.check(given).getScheme().equals("file") && !Files.isDirectory(Path.of(given))) {
+                    throw new IOException("repository " + Path.of(given) + " is not a directory: check its path");
+                }
+            }
             return new MavenRepositories(
                     Stream.concat(first.stream(), configured.list().stream())
                             .map(MavenRepositories::check)
@@ -115,11 +125,14 @@ public final class ArchiveReader implements FeatureReader {
             }
             Map<String, byte[]> files = unzip(in);
             byte[] json = files.get(DOCUMENT);
-            if (json == null) {
+            if (json == null && files.containsKey(JarFile.MANIFEST_NAME)) {
+                throw new IOException(
+                        "the file is a jar, not a feature: write a JSON document that lists it (docs/features.md)");
+            } else if (json == null) {
                 throw new IOException(
                         "the ZIP file has no " + DOCUMENT + ": put the document at its top level, under that name");
             }
-            return collect(DOCUMENT, json, path -> Optional.ofNullable(files.get(path)), maven);
+            return collect(UNNAMED, json, path -> Optional.ofNullable(files.get(path)), maven);
         } catch (IllegalArgumentException e) {
             throw new IOException(source + ": " + e.getMessage(), e);
         }

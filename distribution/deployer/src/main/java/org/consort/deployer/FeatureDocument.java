@@ -104,11 +104,26 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
                 }
             }
         } catch (RuntimeException e) {
-            String why = String.valueOf(e.getMessage()).replaceAll(" at \\(line no=[^)]*\\)", "");
             throw new IllegalArgumentException(
-                    "line " + parser.getLocation().getLineNumber() + ": invalid JSON: " + why, e);
+                    "line " + parser.getLocation().getLineNumber() + ": invalid JSON: " + explain(e), e);
         }
         throw new IllegalArgumentException("a feature must be one JSON object");
+    }
+
+    /** The parser uses its own names for tokens, such as SQUARECLOSE. */
+    private static String explain(RuntimeException failure) {
+        return String.valueOf(failure.getMessage())
+                .replaceAll(" at \\(line no=[^)]*\\)", "")
+                .replaceFirst("Invalid token=(\\w+)\\. Expected tokens are: \\[(.*)]", "expected $2, but found $1")
+                .replace("CURLYOPEN, SQUAREOPEN, STRING, NUMBER, TRUE, FALSE, NULL", "a value")
+                .replace("CURLYOPEN", "'{'")
+                .replace("CURLYCLOSE", "'}'")
+                .replace("SQUAREOPEN", "'['")
+                .replace("SQUARECLOSE", "']'")
+                .replace("COMMA", "','")
+                .replace("COLON", "':'")
+                .replace("STRING", "a string")
+                .replace("EOF", "the end of the document");
     }
 
     private static void checkKeys(JsonObject root) {

@@ -83,7 +83,7 @@ class ArchiveReaderTest {
         assertFails(() -> read(TestJar.zip(Map.of("a", new byte[LIMIT_BYTES + 1]))), "more than 10000 bytes");
         assertFails(
                 () -> read(TestJar.zip(Map.of("a", new byte[LIMIT_BYTES], "b", new byte[1]))), "more than 10000 bytes");
-        assertFails(() -> read(new byte[1 << 20]), "feature.json has more than");
+        assertFails(() -> read(new byte[1 << 20]), "the document has more than");
     }
 
     @Test
@@ -93,6 +93,19 @@ class ArchiveReaderTest {
         assertFails(
                 () -> reader.read(folder.resolve("absent.json"), List.of(), progress::add),
                 "absent.json is not a file");
+    }
+
+    @Test
+    void a_jar_is_not_mistaken_for_a_zip_file_without_a_document() {
+        assertFails(() -> read(TestJar.zip(Map.of("META-INF/MANIFEST.MF", new byte[1]))), "is a jar, not a feature");
+    }
+
+    @Test
+    void a_given_repository_must_exist() throws IOException {
+        Path file = write("shop.json", json(""));
+        assertFails(
+                () -> reader.read(file, List.of(folder.resolve("absent").toUri()), progress::add),
+                "absent is not a directory");
     }
 
     @Test

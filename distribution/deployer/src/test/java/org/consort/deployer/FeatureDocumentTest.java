@@ -44,6 +44,9 @@ class FeatureDocumentTest {
         assertInvalid("{'id': 'g:a:1',\n'id': 'g:a:2'}", "line 2");
         assertInvalid("{'id': 'g:a:1'} {}", "invalid JSON");
         assertInvalid("", "invalid JSON");
+        assertInvalid("{'bundles': ['g:a:1',]}", "expected a value, but found ']'");
+        assertInvalid("{'id': 'g:a:1',}", "expected a string, but found '}'");
+        assertInvalid("{'id': 'g:a:1' 'name': 'a'}", "but found a string");
         assertInvalid("[]", "one JSON object");
         assertInvalid("{'name': " + "[".repeat(100_000), "invalid JSON");
     }

@@ -94,8 +94,16 @@ record Command(String usage, String request, String shown, String body) {
         return request.substring(0, request.indexOf(' '));
     }
 
-    /** The path with the values given. */
+    /**
+     * The path with the values given.
+     *
+     * @throws IllegalArgumentException if a feature is given by its file or its ID
+     */
     String path(Map<String, Object> bound) {
+        if (bound.get("FEATURE") instanceof String name && !name.matches("\\w[\\w.-]*")) {
+            throw new IllegalArgumentException(
+                    "'" + name + "' is not the name of a feature: use its artifact ID, as in 'consort feature list'");
+        }
         String template = request.substring(request.indexOf(' ') + 1);
         int question = template.indexOf('?');
         String path = filled(question < 0 ? template : template.substring(0, question), bound);

@@ -47,7 +47,7 @@ final class FeatureZip {
      * Prepares to pack a feature.
      *
      * @param repositories the URLs or directories of Maven repositories
-     * @throws IllegalArgumentException if a URL is invalid, or does not protect downloads
+     * @throws IllegalArgumentException if a directory does not exist, or a URL is invalid or does not protect downloads
      */
     FeatureZip(Path file, List<String> repositories, Consumer<String> progress) {
         this.file = file;
@@ -59,6 +59,11 @@ final class FeatureZip {
         URI uri = given.matches("\\w+:/.*") ? URI.create(given) : Path.of(given).toUri();
         if (!uri.toString().matches("(file:/(//)?[^/]|https://).*")) {
             throw new IllegalArgumentException("--repository must be a directory or an https URL, not '" + given + "'");
+        }
+        // Otherwise a typing error would fetch the bundles from the node's repositories instead.
+        if (uri.getScheme().equals("file") && !Files.isDirectory(Path.of(uri))) {
+            throw new IllegalArgumentException(
+                    "--repository " + given + " is not a directory: check its path, or give an https URL");
         }
         return uri.toString().endsWith("/") ? uri : URI.create(uri + "/");
     }

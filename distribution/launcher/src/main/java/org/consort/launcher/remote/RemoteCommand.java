@@ -115,8 +115,10 @@ public final class RemoteCommand {
                 .toAbsolutePath();
         return new EtcFolder(home)
                 .api()
-                .orElseThrow(() -> new IOException("no HTTP API is configured in " + home
-                        + " (etc/org.consort.http.cfg): specify a node with --at HOST:PORT or --home DIR"));
+                .orElseThrow(
+                        () -> new IOException(
+                                "no HTTP API is configured in " + home
+                                        + " (etc/org.consort.http.cfg): specify a node with --at HOST:PORT or --home DIR, or use 'consort shell'"));
     }
 
     private int answer() throws IOException {

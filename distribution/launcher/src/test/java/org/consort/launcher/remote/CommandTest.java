@@ -38,6 +38,19 @@ class CommandTest {
     }
 
     @Test
+    void a_feature_is_named_by_its_artifact_id_and_not_by_its_file_or_id() {
+        Command show = find("feature show");
+
+        assertEquals(
+                "/v1/groups/main/features/my-shop.v2", show.path(Map.of("GROUP", "main", "FEATURE", "my-shop.v2")));
+        for (String wrong : List.of("target/shop.json", "com.example:shop:1")) {
+            assertTrue(assertThrows(IllegalArgumentException.class, () -> show.path(Map.of("FEATURE", wrong)))
+                    .getMessage()
+                    .startsWith("'" + wrong + "' is not the name of a feature"));
+        }
+    }
+
+    @Test
     void settings_are_told_from_other_words_and_numbers_from_texts() throws IOException {
         Command set = find("stack set");
         Map<String, Object> bound = set.bind(List.of("main", "ring", "ring.resilience=2"));
