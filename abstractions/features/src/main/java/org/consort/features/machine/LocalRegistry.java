@@ -56,9 +56,11 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
         if (allowsUnprotected || !group.stack().security().equals("none")) {
             return Optional.empty();
         }
-        return Optional.of("group '" + group.name() + "' has security level none, so anyone who can reach its port"
-                + " could run code on its members. Protect the group (docs/security-levels.md). If only trusted users"
-                + " can reach the port, you can instead set features.unprotected = true for the group on every node");
+        return Optional.of(
+                "group '" + group.name() + "' has security level none, so anyone who can reach its port"
+                        + " could run code on its members. Protect the group (docs/security-levels.md). If only trusted users"
+                        + " can reach the port, you can instead set features.unprotected = true for the group on every node."
+                        + " If this node is the only member, it applies the setting when you restart it, and loses any state in memory");
     }
 
     /** Why this node accepts no deployment from a member; empty if it does. */

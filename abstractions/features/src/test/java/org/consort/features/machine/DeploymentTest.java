@@ -6,6 +6,7 @@ import static org.consort.feature.FeatureChange.update;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.feature.Deployment;
@@ -344,6 +346,9 @@ class DeploymentTest {
     void in_an_unprotected_group_only_nodes_that_allow_it_run_features() {
         cluster.security = "none";
         assertRejected(FeatureError.NOT_ALLOWED, cluster.submit(install(ONE)));
+        assertTrue(assertThrows(CompletionException.class, cluster.submit(install(ONE))::join)
+                .getMessage()
+                .contains("when you restart it"));
 
         cluster.allowsUnprotected = true;
         cluster.replace(0, Node::attach);
