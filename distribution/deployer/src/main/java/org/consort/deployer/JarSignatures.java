@@ -16,9 +16,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -60,11 +62,11 @@ final class JarSignatures {
         long budget = MAX_EXPANDED_BYTES;
         try (JarFile jar = new JarFile(file.toFile(), true)) {
             for (JarEntry entry : Collections.list(jar.entries())) {
-                budget -= read(jar, entry, budget);
+                long sizeBytes = read(jar, entry, budget);
+                budget -= sizeBytes;
                 if (budget < 0 || !names.add(entry.getName())) {
                     throw refusal(bundle, "it has a duplicate entry, or expands to more than 1 GiB");
-                } else if (entry.isDirectory()
-                        || SIGNATURE_FILE.matcher(entry.getName()).matches()) {
+                } else if (needsNoSignature(entry, sizeBytes)) {
                     continue;
                 }
                 CodeSigner[] signers = entry.getCodeSigners();
@@ -76,9 +78,28 @@ final class JarSignatures {
                             "the certificate of its signer is not trusted, has expired, or is not for code signing");
                 }
             }
+            checkComplete(bundle, jar, names);
         } catch (SecurityException e) {
             throw refusal(bundle, "it was changed after it was signed (" + e.getMessage() + ")");
         }
+    }
+
+    /** A directory must be empty: Java loads a class from the entry {@code A.class/} if there is no {@code A.class}. */
+    private static boolean needsNoSignature(JarEntry entry, long sizeBytes) {
+        return entry.isDirectory()
+                ? sizeBytes == 0
+                : SIGNATURE_FILE.matcher(entry.getName()).matches();
+    }
+
+    /** The JDK does not notice that a signed entry is missing, such as the description of a component that checks access. */
+    private void checkComplete(String bundle, JarFile jar, Set<String> names) throws IOException {
+        Manifest manifest = Objects.requireNonNullElse(jar.getManifest(), new Manifest());
+        manifest.getEntries().forEach((name, section) -> {
+            if (!names.contains(name)
+                    && section.keySet().stream().anyMatch(key -> key.toString().endsWith("-Digest"))) {
+                throw refusal(bundle, name + " was removed after it was signed");
+            }
+        });
     }
 
     /** The JDK verifies an entry while it is read, and knows its signers only afterwards. */

@@ -1,16 +1,22 @@
 package org.consort.deployer;
 
 import io.netty.pkitesting.CertificateBuilder;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Hashtable;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
 import jdk.security.jarsigner.JarSigner;
 import org.consort.certificates.Authority;
 import org.consort.spi.feature.FeatureTask;
@@ -44,6 +50,51 @@ class JarSignaturesTest extends EmbeddedFelix {
         assertBundles("shop 1 active");
     }
 
+    /** Java and Felix read the entry {@code text/} if they look for {@code text} and the jar lacks it. */
+    @Test
+    void a_file_that_is_disguised_as_a_directory_must_not_replace_a_signed_one() throws Exception {
+        Map<String, byte[]> files = unzip(signed(authority.member("signer")));
+        files.remove("text");
+        files.put("text/", "forged".getBytes(StandardCharsets.UTF_8));
+        assertRefused(TestJar.zip(files), "text/ is not signed");
+    }
+
+    @Test
+    void a_file_that_is_disguised_as_a_directory_must_not_be_added() throws Exception {
+        Map<String, byte[]> files = unzip(signed(authority.member("signer")));
+        files.put("Added.class/", new byte[1]);
+        assertRefused(TestJar.zip(files), "Added.class/ is not signed");
+
+        files.put("Added.class/", new byte[0]);
+        deploy(feature("shop", "{}", Map.of(SHOP.id, TestJar.zip(files))));
+    }
+
+    @Test
+    void a_signed_file_must_not_be_removed() throws Exception {
+        Map<String, byte[]> files = unzip(signed(authority.member("signer")));
+        files.remove("text");
+        assertRefused(TestJar.zip(files), "text was removed after it was signed");
+
+        String manifest = new String(files.get(JarFile.MANIFEST_NAME), StandardCharsets.UTF_8);
+        files.put(
+                JarFile.MANIFEST_NAME,
+                manifest.substring(0, manifest.indexOf("Name: text")).getBytes(StandardCharsets.UTF_8));
+        assertRefused(TestJar.zip(files), "is refused");
+    }
+
+    @Test
+    void the_manifest_must_not_be_changed_or_hidden_by_another() throws Exception {
+        Map<String, byte[]> files = unzip(signed(authority.member("signer")));
+        byte[] original = files.get(JarFile.MANIFEST_NAME);
+        byte[] forged = ("Bundle-Activator: Other\r\n" + new String(original, StandardCharsets.UTF_8))
+                .getBytes(StandardCharsets.UTF_8);
+        files.put(JarFile.MANIFEST_NAME, forged);
+        assertRefused(TestJar.zip(files), "is refused");
+
+        files.put("meta-inf/manifest.mf", original);
+        assertRefused(TestJar.zip(files), "is refused");
+    }
+
     @Test
     void a_mistake_in_the_settings_does_not_turn_the_check_off() throws IOException {
         configure(Map.of("trustore", "ca/trusted.p12"));
@@ -74,6 +125,16 @@ class JarSignaturesTest extends EmbeddedFelix {
             new JarSigner.Builder(key).build().sign(plain, out);
         }
         return out.toByteArray();
+    }
+
+    private static Map<String, byte[]> unzip(byte[] jar) throws IOException {
+        Map<String, byte[]> files = new LinkedHashMap<>();
+        try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(jar))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                files.put(entry.getName(), in.readAllBytes());
+            }
+        }
+        return files;
     }
 
     private byte[] changed(byte[] jar, String entry) throws IOException {
