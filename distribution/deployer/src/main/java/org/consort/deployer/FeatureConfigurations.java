@@ -96,7 +96,10 @@ final class FeatureConfigurations {
         }
         for (Map.Entry<String, Map<String, Object>> each : outdated.entrySet()) {
             String[] pid = each.getKey().split("~", 2);
-            Dictionary<String, Object> properties = new Hashtable<>(each.getValue());
+            Hashtable<String, Object> properties = new Hashtable<>(each.getValue());
+            // File Install would put that file's settings into this configuration, instead of the one that the file
+            // names.
+            properties.keySet().removeIf(FILE::equalsIgnoreCase);
             properties.put(OWNER, group);
             Configuration configuration = pid.length == 1
                     ? admin.getConfiguration(pid[0], ANY_BUNDLE)

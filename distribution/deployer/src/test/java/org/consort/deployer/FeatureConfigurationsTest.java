@@ -81,6 +81,15 @@ class FeatureConfigurationsTest extends EmbeddedFelix {
     }
 
     @Test
+    void a_configuration_cannot_claim_a_file_of_the_container() throws Exception {
+        deploy(
+                feature(
+                        "a",
+                        "{'one': {'felix.fileinstall.filename': 'file:/etc/a.cfg'}, 'two': {'Felix.FileInstall.Filename': 'b'}}"));
+        assertEquals(List.of(), FeatureConfigurations.list(admin, "(felix.fileinstall.filename=*)"));
+    }
+
+    @Test
     void two_features_may_have_the_same_values_but_no_others() throws Exception {
         FeatureDefinition first = feature("a", "{'shop': {'port': 1}}");
         assertFails(
