@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.felix.cm.json.io.Configurations;
@@ -177,7 +178,7 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
     }
 
     private static Map<String, Map<String, Object>> configurations(JsonObject root) {
-        JsonObject variables = object(root, "variables");
+        Variables variables = new Variables(object(root, "variables"));
         JsonObject all = object(root, "configurations");
         Map<String, Map<String, Object>> parsed = new LinkedHashMap<>();
         for (String pid : all.keySet()) {
@@ -185,7 +186,7 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
                 throw new IllegalArgumentException("'" + pid + "' is not a valid PID: write PID or FACTORY~NAME");
             }
             // Variables come first, because "port:Integer": "${port}" can't be converted before.
-            JsonObject properties = substitute(object(all, pid), variables).asJsonObject();
+            JsonObject properties = variables.substitute(object(all, pid)).asJsonObject();
             try {
                 parsed.put(
                         pid,
@@ -198,42 +199,59 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
         return parsed;
     }
 
-    private static JsonValue substitute(JsonValue value, JsonObject variables) {
-        if (value instanceof JsonString text) {
-            return JSON.createValue(substitute(text.getString(), variables));
-        } else if (value instanceof JsonArray array) {
-            JsonArrayBuilder copy = JSON.createArrayBuilder();
-            array.forEach(each -> copy.add(substitute(each, variables)));
-            return copy.build();
-        } else if (value instanceof JsonObject object) {
-            JsonObjectBuilder copy = JSON.createObjectBuilder();
-            object.forEach((key, each) -> copy.add(key, substitute(each, variables)));
-            return copy.build();
-        }
-        return value;
-    }
-
-    /** Keeps the placeholders of unknown variables, as the specification requires. */
-    private static String substitute(String text, JsonObject variables) {
-        return VARIABLE.matcher(text).replaceAll(match -> {
-            JsonValue value = variables.get(match.group(1));
-            if (value == null) {
-                return "$0";
-            }
-            return switch (value.getValueType()) {
-                case STRING -> Matcher.quoteReplacement(((JsonString) value).getString());
-                case NUMBER, TRUE, FALSE -> value.toString();
-                default ->
-                    throw new IllegalArgumentException("variable '" + match.group(1)
-                            + "' has no usable value: set it to a string, a number or a boolean");
-            };
-        });
-    }
-
     private static JsonObject object(JsonObject parent, String key) {
         if (parent.getOrDefault(key, JsonValue.EMPTY_JSON_OBJECT) instanceof JsonObject object) {
             return object;
         }
         throw new IllegalArgumentException("'" + key + "' must be a JSON object");
+    }
+
+    /** Substitutes the variables of one document. Each use copies a value, so a small document could otherwise fill every member's heap. */
+    private static final class Variables {
+
+        private static final int MAX_SUBSTITUTED_CHARS = 1 << 20;
+
+        private final JsonObject values;
+        private long substitutedChars;
+
+        Variables(JsonObject values) {
+            this.values = values;
+        }
+
+        JsonValue substitute(JsonValue value) {
+            if (value instanceof JsonString text) {
+                return JSON.createValue(VARIABLE.matcher(text.getString()).replaceAll(this::replacement));
+            } else if (value instanceof JsonArray array) {
+                JsonArrayBuilder copy = JSON.createArrayBuilder();
+                array.forEach(each -> copy.add(substitute(each)));
+                return copy.build();
+            } else if (value instanceof JsonObject object) {
+                JsonObjectBuilder copy = JSON.createObjectBuilder();
+                object.forEach((key, each) -> copy.add(key, substitute(each)));
+                return copy.build();
+            }
+            return value;
+        }
+
+        /** Keeps the placeholders of unknown variables, as the specification requires. */
+        private String replacement(MatchResult match) {
+            JsonValue value = values.get(match.group(1));
+            if (value == null) {
+                return "$0";
+            }
+            String text = switch (value.getValueType()) {
+                case STRING -> ((JsonString) value).getString();
+                case NUMBER, TRUE, FALSE -> value.toString();
+                default ->
+                    throw new IllegalArgumentException("variable '" + match.group(1)
+                            + "' has no usable value: set it to a string, a number or a boolean");
+            };
+            substitutedChars += text.length();
+            if (substitutedChars > MAX_SUBSTITUTED_CHARS) {
+                throw new IllegalArgumentException("its variables expand to more than " + MAX_SUBSTITUTED_CHARS
+                        + " characters: put large values into a bundle");
+            }
+            return Matcher.quoteReplacement(text);
+        }
     }
 }

@@ -29,6 +29,14 @@ class FeatureDocumentTest {
     }
 
     @Test
+    void variables_cannot_expand_a_small_document_to_gigabytes() {
+        assertInvalidPart(
+                "'variables': {'v': '%s'}, 'configurations': {'a': {'n': '%s'}}"
+                        .formatted("x".repeat(60_000), "${v}".repeat(16_000)),
+                "its variables expand to more than");
+    }
+
+    @Test
     void a_bundle_may_be_a_string_or_an_object() throws IOException {
         assertEquals(
                 List.of(
