@@ -42,14 +42,17 @@ final class Jars implements FeatureTask.JarSource {
 
     /** The chunks that these features still need, in the order in which they must arrive. */
     Stream<Chunk> missing(FeatureSet features) {
-        return features.bundles().stream().flatMap(this::missing).distinct();
+        // A proposal can list one large jar 65,536 times, which must not stall the group's thread.
+        return features.bundles().stream()
+                .map(bundle -> new Chunk(bundle.sha256(), 0, bundle.sizeBytes()))
+                .distinct()
+                .flatMap(whole -> missing(whole.sha256(), whole.length()));
     }
 
-    private Stream<Chunk> missing(BundleArtifact bundle) {
-        int size = bundle.sizeBytes();
-        return IntStream.range(chunksOf(bundle.sha256()).size(), (size + CHUNK_BYTES - 1) / CHUNK_BYTES)
+    private Stream<Chunk> missing(String sha256, int size) {
+        return IntStream.range(chunksOf(sha256).size(), (size + CHUNK_BYTES - 1) / CHUNK_BYTES)
                 .map(index -> index * CHUNK_BYTES)
-                .mapToObj(offset -> new Chunk(bundle.sha256(), offset, Math.min(CHUNK_BYTES, size - offset)));
+                .mapToObj(offset -> new Chunk(sha256, offset, Math.min(CHUNK_BYTES, size - offset)));
     }
 
     /** Returns these jars with the next chunk of one. Keeps the array. */
