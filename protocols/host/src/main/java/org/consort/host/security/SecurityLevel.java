@@ -93,8 +93,9 @@ public record SecurityLevel(Kind kind, String key) {
     /** What is wrong with the name of a path that another member sent; empty if nothing is. */
     public static Optional<String> flaw(String path) {
         try {
-            of(path);
-            return Optional.empty();
+            // Other code recognizes level none by the text of the stack, so that level must have only one spelling.
+            boolean isDisguised = of(path).kind() == Kind.NONE && path.contains(MARK);
+            return isDisguised ? Optional.of("'" + path + "' is not a valid name of a network path") : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

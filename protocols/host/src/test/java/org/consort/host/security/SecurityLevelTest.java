@@ -53,4 +53,11 @@ class SecurityLevelTest {
         assertTrue(protectedOne.mayTellOf(SecurityLevel.NONE));
         assertTrue(protectedOne.mayTellOf(SecurityLevel.parse("encrypted:k2")));
     }
+
+    @Test
+    void a_member_cannot_disguise_level_none_in_the_name_of_a_path() {
+        assertTrue(SecurityLevel.flaw("tcp+ none").isPresent());
+        assertTrue(SecurityLevel.flaw("tcp").isEmpty());
+        assertTrue(SecurityLevel.flaw("tcp+encrypted:k1").isEmpty());
+    }
 }
