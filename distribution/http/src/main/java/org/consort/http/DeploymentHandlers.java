@@ -95,7 +95,10 @@ final class DeploymentHandlers {
                 Thread.currentThread().interrupt();
                 lines.write(abandoned().response().content());
             } catch (RuntimeException e) {
-                lines.write(Problem.of(e).response().content());
+                // The stream has begun with status 200, which is all that the audit log would show.
+                ApiResponse failure = Problem.of(e).response();
+                request.audit("result=FAILED failure-status=" + failure.status());
+                lines.write(failure.content());
             }
         };
         return ApiResponse.of(stream);
@@ -124,6 +127,7 @@ final class DeploymentHandlers {
                 }
             }
             Deployment ended = Outcomes.done(request, progress::result).value();
+            request.audit("deployment=" + ended.id() + " result=" + ended.phase());
             Map<String, Object> facts = FeatureHandlers.facts(ended);
             facts.put("summary", DeploymentProgress.summary(ended));
             return facts;
