@@ -203,10 +203,7 @@ class RandomDeploymentsTest {
     private void disturb(Command command, FeatureNode submitter) throws Exception {
         int lines = random.nextInt(PROGRESS_LINES);
         Await.until(
-                "progress",
-                () -> command.code().isDone()
-                        || progress(command) >= lines,
-                command.output()::toString);
+                "progress", () -> command.code().isDone() || progress(command) >= lines, command.output()::toString);
         String moment = moment(command);
         int spare = faults.unharmed().size() - (SIZE / 2 + 1);
         if (random.nextInt(3) > spare) {
@@ -237,7 +234,11 @@ class RandomDeploymentsTest {
 
     /** Of the transfer, only the first and the last line count. */
     private static long progress(Command command) {
-        return command.output().toString().lines().filter(line -> !line.matches("transferred [2-9]0 %.*")).count();
+        return command.output()
+                .toString()
+                .lines()
+                .filter(line -> !line.matches("transferred [2-9]0 %.*"))
+                .count();
     }
 
     /** The phase that the submitter has reported last. */
