@@ -3,13 +3,16 @@ package org.consort.testkit.transport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Constructor;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
@@ -30,6 +33,7 @@ public final class ChildProcess implements AutoCloseable {
     static final MemberId PARENT = new MemberId("parent", 1);
 
     private static final long LEAVING_SECONDS = 20;
+    private static final long STOPPING_MILLIS = 20_000;
 
     private final Process process;
     private final BufferedReader output;
@@ -82,9 +86,28 @@ public final class ChildProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Suspends it, as a debugger or a suspended virtual machine would. */
+    /** Suspends it, as a debugger or a suspended virtual machine would. Returns when all its threads have stopped. Linux only. */
     public void hang() throws IOException, InterruptedException {
         signal("-STOP");
+        // The kernel gives the signal to one thread. The others keep running until that one has had a turn.
+        Await.real(STOPPING_MILLIS).until("all threads of process " + process.pid() + " stop", this::isStopped);
+    }
+
+    private boolean isStopped() {
+        try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(process.pid()), "task"))) {
+            return threads.allMatch(ChildProcess::isStopped);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean isStopped(Path thread) {
+        try {
+            return Files.readString(thread.resolve("status")).contains("State:\tT");
+        } catch (IOException e) {
+            // The thread has just ended.
+            return false;
+        }
     }
 
     /** Resumes it. */

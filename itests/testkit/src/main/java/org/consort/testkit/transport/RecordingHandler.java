@@ -61,9 +61,11 @@ public class RecordingHandler implements ChannelHandler {
 
     /** Waits until this event has been recorded this many times in all. */
     public final void until(String event, int times) {
-        await.until(
-                this + " records '" + event + "' " + times + " times; it has recorded " + events,
-                () -> count(event) >= times);
+        try {
+            await.until(this + " records '" + event + "' " + times + " times", () -> count(event) >= times);
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "; it has recorded " + events, e);
+        }
     }
 
     /** Waits until this event has been recorded. */
