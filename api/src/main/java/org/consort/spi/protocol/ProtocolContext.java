@@ -79,6 +79,17 @@ public interface ProtocolContext {
      */
     default void readable(long token, long index) {}
 
+    /**
+     * How long a protocol should wait for a member's answer before it works around that member, for example by electing another leader. The
+     * member stays in the view until it is {@linkplain Protocol#suspect suspected}, which takes much longer. The value can change: the host
+     * adapts it to the pauses that it has measured.
+     *
+     * @return a positive time in nanoseconds
+     */
+    default long responseTimeoutNanos(MemberId peer) {
+        return 150_000_000L;
+    }
+
     /** Reports that communication with a member fails although it is not suspected. The host then treats it as suspected. */
     void complain(MemberId peer, String why);
 
