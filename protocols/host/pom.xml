@@ -62,7 +62,7 @@
           <bnd combine.self="override"><![CDATA[
 -noextraheaders: true
 -reproducible: true
-Import-Package: jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
+Import-Package: com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
 ]]></bnd>
         </configuration>
       </plugin>

@@ -137,6 +137,11 @@ public final class GatedContext implements ProtocolContext {
     }
 
     @Override
+    public long responseTimeoutNanos(MemberId peer) {
+        return context.responseTimeoutNanos(peer);
+    }
+
+    @Override
     public void complain(MemberId peer, String reason) {
         if (!shut) {
             context.complain(peer, reason);

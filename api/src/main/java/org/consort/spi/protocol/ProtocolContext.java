@@ -82,7 +82,8 @@ public interface ProtocolContext {
     /**
      * How long a protocol should wait for a member's answer before it works around that member, for example by electing another leader. The
      * member stays in the view until it is {@linkplain Protocol#suspect suspected}, which takes much longer. The value can change: the host
-     * adapts it to the pauses that it has measured.
+     * adapts it to the pauses that the member has measured of itself, and to the round-trip time. It does not cover pauses of the caller: a
+     * protocol must not count the time for which it did not run itself. The call does not allocate.
      *
      * @return a positive time in nanoseconds
      */

@@ -304,5 +304,10 @@ final class JvmWarmup {
 
         @Override
         public void complain(MemberId peer, String why) {}
+
+        @Override
+        public long responseTimeoutNanos(MemberId peer) {
+            return 150_000_000L;
+        }
     }
 }

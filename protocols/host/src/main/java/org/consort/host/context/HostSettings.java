@@ -41,6 +41,7 @@ public record HostSettings(
 
     private static final List<String> KNOWN = List.of(
             "suspicion.timeout.ms",
+            "response.timeout.ms",
             "heartbeat.ms",
             "pause.limit.ms",
             "join.retry.ms",
@@ -76,6 +77,7 @@ public record HostSettings(
     /** Times, in nanoseconds. */
     public record Timing(
             long suspicionNanos,
+            long responseNanos,
             long heartbeatNanos,
             long pauseLimitNanos,
             long joinRetryNanos,
@@ -173,6 +175,7 @@ public record HostSettings(
         }
         return new Timing(
                 suspicion * MILLI,
+                responseMillis(settings, suspicion) * MILLI,
                 heartbeat * MILLI,
                 settings.number("pause.limit.ms", 60_000, 0, 3_600_000) * MILLI,
                 settings.number("join.retry.ms", 200, 5, 60_000) * MILLI,
@@ -181,6 +184,18 @@ public record HostSettings(
                 settings.number("read.timeout.ms", 5_000, 10, 3_600_000) * MILLI,
                 settings.number("callback.stall.ms", 30_000, 100, 3_600_000) * MILLI,
                 settings.number("replace.limit.ms", 10_000, 0, 600_000) * MILLI);
+    }
+
+    /** Whoever raises the suspicion timeout expects long pauses, so the default grows with it. */
+    private static long responseMillis(Settings settings, long suspicion) {
+        long usual = Math.max(Math.min(150, suspicion), suspicion * 150 / 2_000);
+        long response = settings.number("response.timeout.ms", usual, 10, 600_000);
+        if (response > suspicion) {
+            throw new IllegalArgumentException("response.timeout.ms=" + response + " is more than suspicion.timeout.ms="
+                    + suspicion + ": a silent member would be excluded before the protocol works around it; lower"
+                    + " response.timeout.ms or raise the suspicion timeout");
+        }
+        return response;
     }
 
     private static Bounds bounds(Settings settings) {

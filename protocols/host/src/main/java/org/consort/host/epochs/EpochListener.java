@@ -44,6 +44,9 @@ public interface EpochListener {
     /** See {@link ProtocolContext#complain}. */
     void complain(MemberId peer, String why);
 
+    /** See {@link ProtocolContext#responseTimeoutNanos}. */
+    long responseTimeoutNanos(MemberId peer);
+
     /**
      * The log on disk for a machine that starts, if it stores records.
      *

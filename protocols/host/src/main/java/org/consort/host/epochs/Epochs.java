@@ -122,6 +122,11 @@ public final class Epochs {
         }
 
         @Override
+        public long responseTimeoutNanos(MemberId peer) {
+            return listener.responseTimeoutNanos(peer);
+        }
+
+        @Override
         public void complain(MemberId peer, String why) {
             if (!ended) {
                 listener.complain(peer, why);

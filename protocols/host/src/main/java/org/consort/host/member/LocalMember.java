@@ -50,6 +50,7 @@ import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.peers.ResponseTimeout;
 import org.consort.host.peers.SilenceDetector;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
@@ -252,7 +253,8 @@ public final class LocalMember {
         // Leaving, reporting, and what drives all of the above.
         leave = new GracefulLeave(context, state, submissions);
         ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
-        statistics = new MemberStatistics(context, state, peers, sender, detector, silence, epochs);
+        ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos(), tickNanos);
+        statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
         reporter = new StatusReporter(
                 context, state, storage, orderingWatchdog, merge, sponsor, crashReports, remainingCopies);
         links = new LinkEvents(context, peers, sender, epochs, joiner, sponsor, merge, transportUpdate);
@@ -675,6 +677,12 @@ public final class LocalMember {
         @Override
         public boolean leavesOut(Collection<MemberId> members) {
             return crashReports.leavesOut(members);
+        }
+
+        @Override
+        public long responseTimeoutNanos(MemberId peer) {
+            return ResponseTimeout.of(
+                    peers.find(peer), context.settings().timing().responseNanos());
         }
 
         @Override

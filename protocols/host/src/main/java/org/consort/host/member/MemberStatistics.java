@@ -17,7 +17,9 @@ import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.peers.ResponseTimeout;
 import org.consort.host.peers.SilenceDetector;
+import org.consort.host.runtime.Environment;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.MemberReport;
@@ -44,6 +46,7 @@ final class MemberStatistics implements MembershipListener {
     private final FrameSender sender;
     private final FailureDetector detector;
     private final SilenceDetector silence;
+    private final ResponseTimeout response;
     private final Epochs epochs;
     private final Map<MemberId, Heard> heard = new HashMap<>();
     private final Map<MemberId, String> gone = new LinkedHashMap<>();
@@ -68,6 +71,7 @@ final class MemberStatistics implements MembershipListener {
             FrameSender sender,
             FailureDetector detector,
             SilenceDetector silence,
+            ResponseTimeout response,
             Epochs epochs) {
         this.context = context;
         this.state = state;
@@ -75,12 +79,15 @@ final class MemberStatistics implements MembershipListener {
         this.sender = sender;
         this.detector = detector;
         this.silence = silence;
+        this.response = response;
         this.epochs = epochs;
     }
 
-    /** Called at every tick. Publishes the statistics once a second. */
+    /** Called at every tick. Publishes the statistics once a second, and when the response timeout has risen. */
     void tick(long now) {
-        if (now >= nextStatisticsNanos) {
+        Environment environment = context.environment();
+        boolean raised = response.tick(now, environment.collectionNanos(), environment.processorNanos());
+        if (raised || now >= nextStatisticsNanos) {
             nextStatisticsNanos = now + STATISTICS_NANOS;
             context.counters().set(Count.PAUSES_OWN, silence.ownPauses());
             epochs.protocol().ifPresent(p -> {
@@ -120,12 +127,14 @@ final class MemberStatistics implements MembershipListener {
                 windowBytes,
                 context.executors().callbacks().queuedBytes(),
                 pauses.count(),
-                pauses.lastMicros());
+                pauses.lastMicros(),
+                response.ownNanos());
     }
 
     /** Another member has sent its report. */
     void heard(Peer from, MemberReport report, long nowNanos) {
         long roundTrip = report.echo() == 0 ? 0 : Math.max(0, nowNanos - report.echo());
+        response.reported(from, report.responseNanos(), roundTrip);
         heard.put(from.id, new Heard(report, nowNanos, state.lastIndex() - report.index(), roundTrip));
     }
 
@@ -177,6 +186,7 @@ final class MemberStatistics implements MembershipListener {
         for (Peer peer : peers.members()) {
             put(all, peer, heard.get(peer.id), ahead);
         }
+        all.put("response.timeout.ms", String.valueOf(response.ownNanos() / 1_000_000));
         all.put("last.copy", String.valueOf(state.hasLastCopy()));
         shown = all;
     }
@@ -198,6 +208,9 @@ final class MemberStatistics implements MembershipListener {
         all.put(name(peer.id, "link.to"), peer.outUp ? "up" : "down");
         all.put(name(peer.id, "link.from"), peer.inUp ? "up" : "down");
         all.put(name(peer.id, "suspected"), String.valueOf(detector.suspects(peer, context.now())));
+        long responseNanos =
+                ResponseTimeout.of(peer, context.settings().timing().responseNanos());
+        all.put(name(peer.id, "response.timeout.ms"), String.valueOf(responseNanos / 1_000_000));
         if (last != null) {
             put(all, peer.id, last.report(), last.behind() + ahead);
             if (last.roundTripNanos() > 0) {

@@ -64,6 +64,11 @@ public final class Peer {
     /** The time from which it is suspected, because a model has ejected it. */
     public long ejectedFromNanos = Long.MAX_VALUE;
 
+    /** See {@link ResponseTimeout}; both are 0 until it has reported. */
+    long responseNanos;
+
+    long roundTripNanos;
+
     public long slowUntilNanos = Long.MIN_VALUE;
 
     public boolean reportedUp;

@@ -191,6 +191,12 @@ final class RecoveringEpoch implements ProtocolContext {
         // There are no votes in an epoch that is only being ended.
     }
 
+    /** The configured value: processes report their pauses only when they are members. */
+    @Override
+    public long responseTimeoutNanos(MemberId peer) {
+        return context.settings().timing().responseNanos();
+    }
+
     @Override
     public void complain(MemberId peer, String why) {
         // A member that does not return in time is left out.

@@ -44,6 +44,16 @@ public interface Environment {
     /** Waits until a future completes, or the time is up. Never throws. */
     void await(CompletableFuture<?> future, long limitNanos);
 
+    /** For how long garbage collection has stopped this process so far, in nanoseconds. */
+    default long collectionNanos() {
+        return 0;
+    }
+
+    /** The processor time that this process has used, in nanoseconds. Only differences are meaningful. */
+    default long processorNanos() {
+        return 0;
+    }
+
     /** A random number. */
     long random();
 

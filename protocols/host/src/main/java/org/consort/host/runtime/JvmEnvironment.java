@@ -27,6 +27,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JvmEnvironment.class);
 
+    private final JvmPauses pauses = new JvmPauses();
     private final SecureRandom random = new SecureRandom();
     private final DataDirectory dataDirectory;
     private final boolean keepsFiles;
@@ -95,6 +96,16 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Override
+    public long collectionNanos() {
+        return pauses.collectionNanos();
+    }
+
+    @Override
+    public long processorNanos() {
+        return pauses.processorNanos();
     }
 
     @Override

@@ -13,9 +13,17 @@ import org.consort.spi.ByteWriter;
  * @param callbackBytes what waits for its listeners
  * @param pauses how many changes of the stack it has seen
  * @param pauseMicros for how long the last of them interrupted its deliveries
+ * @param responseNanos how long the others should wait for its answers
  */
 public record MemberReport(
-        long clock, long echo, long index, long windowBytes, long callbackBytes, long pauses, long pauseMicros) {
+        long clock,
+        long echo,
+        long index,
+        long windowBytes,
+        long callbackBytes,
+        long pauses,
+        long pauseMicros,
+        long responseNanos) {
 
     /** Appends it. */
     public ByteWriter write(ByteWriter out) {
@@ -25,13 +33,21 @@ public record MemberReport(
                 .putLong(windowBytes)
                 .putLong(callbackBytes)
                 .putLong(pauses)
-                .putLong(pauseMicros);
+                .putLong(pauseMicros)
+                .putLong(responseNanos);
     }
 
     /** Reads one. */
     public static MemberReport read(ByteReader in) {
         MemberReport read = new MemberReport(
-                in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong());
         in.atEnd();
         return read;
     }

@@ -77,6 +77,11 @@ class EpochsTest {
         public void readable(long token) {}
 
         @Override
+        public long responseTimeoutNanos(MemberId peer) {
+            return 1;
+        }
+
+        @Override
         public void complain(MemberId peer, String why) {}
     }
 

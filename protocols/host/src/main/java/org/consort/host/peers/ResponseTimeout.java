@@ -1,0 +1,106 @@
+package org.consort.host.peers;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How long the other members should wait for this member's answers. It is {@code response.timeout.ms}, unless this node has recently measured
+ * longer pauses of its own. Group's thread.
+ *
+ * <p>Only pauses that are likely to recur count. A hang does not: if it raised the timeout, the next hang would stop the group for longer.
+ */
+public final class ResponseTimeout {
+
+    /** A pause is remembered for one to two periods. */
+    private static final long PERIOD_NANOS = 60_000_000_000L;
+
+    private final long leastNanos;
+    private final long mostNanos;
+    private final long tickNanos;
+    private boolean ticked;
+    private long lastTickNanos;
+    private long lastCollectionNanos;
+    private long lastProcessorNanos;
+    private long periodEndNanos = Long.MIN_VALUE;
+    private long currentNanos;
+    private long previousNanos;
+
+    /**
+     * Creates a timeout that has its configured value.
+     *
+     * @param leastNanos the configured response timeout
+     * @param mostNanos the suspicion timeout
+     * @param tickNanos how often {@link #tick} will be called
+     */
+    public ResponseTimeout(long leastNanos, long mostNanos, long tickNanos) {
+        this.leastNanos = leastNanos;
+        this.mostNanos = mostNanos;
+        this.tickNanos = tickNanos;
+    }
+
+    /** The timeout that this member announces. */
+    public long ownNanos() {
+        return Math.min(mostNanos, Math.max(leastNanos, Math.max(currentNanos, previousNanos)));
+    }
+
+    /**
+     * Measures the pauses since the last tick. Returns true if they have raised the timeout.
+     *
+     * @param collectionNanos for how long garbage collection has stopped the process so far
+     * @param processorNanos the processor time that the process has used so far
+     */
+    public boolean tick(long nowNanos, long collectionNanos, long processorNanos) {
+        long before = ownNanos();
+        if (nowNanos >= periodEndNanos) {
+            periodEndNanos = nowNanos + PERIOD_NANOS;
+            previousNanos = currentNanos;
+            currentNanos = 0;
+        }
+        if (ticked) {
+            long forDelay = forDelay(nowNanos - lastTickNanos - tickNanos);
+            long forCollection =
+                    forCollection(collectionNanos - lastCollectionNanos, processorNanos - lastProcessorNanos);
+            currentNanos = Math.max(currentNanos, Math.max(forDelay, forCollection));
+        }
+        ticked = true;
+        lastTickNanos = nowNanos;
+        lastCollectionNanos = collectionNanos;
+        lastProcessorNanos = processorNanos;
+        return ownNanos() > before;
+    }
+
+    /** A busy machine adds at most a third. A much longer delay is a hang. */
+    private long forDelay(long lateNanos) {
+        return lateNanos > 2 * leastNanos ? 0 : Math.min(covering(lateNanos), leastNanos + leastNanos / 3);
+    }
+
+    /** A collector uses the processor. If it did not, the process was stopped in the middle of a collection. */
+    private long forCollection(long pauseNanos, long usedNanos) {
+        return 2 * usedNanos < pauseNanos ? 0 : covering(Math.min(pauseNanos, usedNanos));
+    }
+
+    /** The next pause may be a little longer, and may begin just before a protocol's heartbeat is due. */
+    private long covering(long pauseNanos) {
+        return pauseNanos + pauseNanos / 4 + leastNanos / 3;
+    }
+
+    /**
+     * Sets the timeout for another member, from its report.
+     *
+     * @param announcedNanos the timeout that it asks for
+     * @param roundTripNanos the latest round-trip time to it; 0 if that is not known
+     */
+    public void reported(Peer peer, long announcedNanos, long roundTripNanos) {
+        if (roundTripNanos > 0) {
+            // The estimate falls at once and rises slowly, so it follows the network and not a hang.
+            long known = peer.roundTripNanos;
+            long limit = known == 0 ? mostNanos : known + known / 8 + leastNanos / 64;
+            peer.roundTripNanos = Math.min(roundTripNanos, Math.min(limit, mostNanos));
+        }
+        peer.responseNanos = Math.min(mostNanos, Math.max(announcedNanos, 2 * peer.roundTripNanos + leastNanos / 3));
+    }
+
+    /** How long to wait for a node's answer, if the configured timeout is {@code leastNanos}. Does not allocate. */
+    public static long of(@Nullable Peer peer, long leastNanos) {
+        return peer == null ? leastNanos : Math.max(leastNanos, peer.responseNanos);
+    }
+}
