@@ -176,6 +176,49 @@ class JoinTest {
     }
 
     @Test
+    void a_joiner_whose_sponsor_dies_during_the_restore_asks_another_when_the_restore_has_ended() {
+        TestCluster cluster = new TestCluster("a", "b");
+        Group c = startStreaming(cluster, "c");
+        String sponsor = c.stateDetail().contains("from " + cluster.group("a").self()) ? "a" : "b";
+        String other = sponsor.equals("a") ? "b" : "a";
+        cluster.kill(sponsor);
+        cluster.network.run(10_000);
+        assertTrue(c.stateDetail().contains("restoring"), "the models are still in use: " + c.stateDetail());
+
+        cluster.network.streaming.clear();
+        cluster.network.letGo("c/consort-orders-transfer");
+        cluster.awaitTogether(other, "c");
+        assertEquals(cluster.history(other).entries, cluster.history("c").entries);
+    }
+
+    @Test
+    void a_joiner_that_restores_slowly_gets_one_window_and_delays_no_other_joiner() {
+        TestCluster cluster = new TestCluster("a", "b");
+        Group c = startStreaming(cluster, "c");
+        cluster.start("d");
+        cluster.awaitTogether("a", "b", "d");
+        cluster.network.run(40_000);
+        assertEquals("524288", c.statistics().get("transfer.received.bytes"));
+        assertTrue(c.stateDetail().contains("restoring"), c.stateDetail());
+    }
+
+    /** Starts a joiner, whose restore begins before the snapshot has arrived, and does not continue. */
+    private static Group startStreaming(TestCluster cluster, String name) {
+        cluster.settings = cluster.settings.with("transfer.window.bytes", "524288");
+        cluster.startAll("a", "b");
+        for (int i = 0; i < 1_000; i++) {
+            cluster.history("a").add(i + "x".repeat(900));
+        }
+        cluster.network.run(1_000);
+        cluster.network.streaming.add(name);
+        Group joiner = cluster.start(name);
+        cluster.network.await("a sponsor", () -> joiner.stateDetail().contains("is admitting this node"));
+        cluster.network.hold(name + "/consort-orders-transfer");
+        cluster.network.await("a restore", () -> joiner.stateDetail().contains("restoring"));
+        return joiner;
+    }
+
+    @Test
     void a_join_begins_again_when_the_sponsor_gave_it_up_and_lives() {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.startAll("a", "b");

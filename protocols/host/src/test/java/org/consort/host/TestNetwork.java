@@ -175,6 +175,11 @@ final class TestNetwork {
         }
 
         @Override
+        public boolean mayBlock() {
+            return streaming.contains(node);
+        }
+
+        @Override
         public TaskExecutor pool(String name, int threads) {
             return executor(name);
         }
@@ -237,6 +242,9 @@ final class TestNetwork {
 
     private final Map<Path, org.consort.host.runtime.JvmDisk> disks = new TreeMap<>();
     private final Set<String> held = new HashSet<>();
+    /** Nodes that restore a snapshot while it arrives. Their transfer executor has to be held: it would wait forever. */
+    final Set<String> streaming = new HashSet<>();
+
     private final Map<String, java.util.ArrayDeque<Runnable>> waiting = new TreeMap<>();
 
     /** Somebody copies the files of a node to another one. */

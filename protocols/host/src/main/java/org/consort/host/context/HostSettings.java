@@ -34,6 +34,11 @@ public record HostSettings(
         List<String> abstractions,
         SecuritySettings security) {
 
+    /** The smallest {@code transfer.window.bytes}. */
+    public static final long LEAST_WINDOW_BYTES = 1L << 19;
+    /** The largest {@code transfer.window.bytes}. */
+    public static final long MOST_WINDOW_BYTES = 1L << 28;
+
     private static final long LONGEST_BACKOFF_FACTOR = 30;
     private static final long MILLI = 1_000_000L;
     private static final long KIB = 1L << 10;
@@ -204,7 +209,7 @@ public record HostSettings(
                 settings.number("message.limit.bytes", 64 * MIB, KIB, 256 * MIB),
                 settings.number("callback.limit.bytes", 16 * MIB, 64 * KIB, 1024 * MIB),
                 settings.number("transfer.tail.limit.bytes", 4096 * MIB, MIB, 1024 * 1024 * MIB),
-                settings.number("transfer.window.bytes", 4 * MIB, 512 * KIB, 256 * MIB),
+                settings.number("transfer.window.bytes", 4 * MIB, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES),
                 (int) settings.number("workers", 4, 1, 256),
                 settings.number("storage.log.bytes", 64 * MIB, 4 * KIB, 65_536 * MIB),
                 settings.number("storage.segment.bytes", 16 * MIB, 4 * KIB, 1024 * MIB));

@@ -46,7 +46,6 @@ public final class Sponsor implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(Sponsor.class);
     private static final int TRANSFER_LIMIT = 4;
     private static final int UNANSWERED_LIMIT = 64;
-    private static final long BEHIND_BYTES = 1L << 26;
     private static final int BREAKS_LIMIT = 64;
 
     private final MemberContext context;
@@ -207,9 +206,6 @@ public final class Sponsor implements MembershipListener {
             return;
         }
         end(id);
-        // A joiner is least behind right after a snapshot. So a new snapshot is tried a few times before the joiner is
-        // allowed to be further behind.
-        long behind = BEHIND_BYTES << breaks.getOrDefault(id.name(), 0) / 4;
         StateSender outgoing = new StateSender(
                 context,
                 state,
@@ -217,7 +213,7 @@ public final class Sponsor implements MembershipListener {
                 this::wroteState,
                 request.joiner(),
                 context.environment().random(),
-                behind,
+                breaks.getOrDefault(id.name(), 0),
                 nowNanos);
         transfers.put(id, outgoing);
         LOG.info("group={} joiner={} transfer=begins index={}", context.name(), id, state.lastIndex());
@@ -228,7 +224,7 @@ public final class Sponsor implements MembershipListener {
     /** A joiner has processed part of its transfer. */
     public void credit(MemberId from, ByteReader in, long nowNanos) {
         long transfer = in.getLong();
-        Credit credit = new Credit(in.getLong(), in.getInt(), in.getLong());
+        Credit credit = new Credit(in.getLong(), in.getLong(), in.getInt(), in.getLong());
         in.atEnd();
         StateSender outgoing = transferOf(from, transfer, nowNanos);
         if (outgoing != null && outgoing.transfer == transfer) {
@@ -238,7 +234,7 @@ public final class Sponsor implements MembershipListener {
                 // If this member fails now, the joiner may be the only one that has the state.
                 crashReports.recordJoiner(outgoing.joiner);
             }
-            if (outgoing.admitted && outgoing.stream.confirmed() == outgoing.stream.end()) {
+            if (outgoing.admitted && outgoing.stream.processed() == outgoing.stream.end()) {
                 arrived(from);
             }
         }

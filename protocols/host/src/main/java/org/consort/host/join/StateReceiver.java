@@ -1,6 +1,7 @@
 package org.consort.host.join;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
 import org.consort.host.epochs.EarlyFrames;
 import org.consort.host.epochs.FrameOrigin;
@@ -20,10 +22,10 @@ import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.state.GroupState;
+import org.consort.host.transfer.Chunk;
 import org.consort.host.transfer.ChunkReceiver;
 import org.consort.host.transfer.Credit;
 import org.consort.host.transfer.LogTail;
-import org.consort.host.transfer.Spool;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
@@ -73,6 +75,9 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private boolean reportedStall;
     private Optional<GroupSnapshot.Head> head = Optional.empty();
     private boolean restoring;
+    /** Restarts the join once the aborted restore has ended. */
+    private @Nullable Runnable restart;
+
     private boolean closed;
     private boolean saidReady;
     private long readySinceNanos = Long.MAX_VALUE;
@@ -105,25 +110,16 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     /** The transfer begins. */
     public void begin(ByteReader in) {
         long number = in.getLong();
-        long snapshotBytes = in.getLong();
+        long windowBytes = in.getLong(HostSettings.LEAST_WINDOW_BYTES, HostSettings.MOST_WINDOW_BYTES);
         in.atEnd();
-        if (snapshotBytes <= 0) {
-            throw new MalformedException("a snapshot of " + snapshotBytes + " bytes");
-        }
         heardNanos = context.now();
         if (stream == null) {
             transfer = number;
             models.renew();
-            Spool spool = new Spool(context.environment().dataDirectory());
             stream = new ChunkReceiver(
-                    context.executors().transfer(),
-                    context::execute,
-                    this,
-                    spool,
-                    new ChunkReceiver.Sizes(
-                            snapshotBytes, context.settings().bounds().transferWindowBytes()));
-        } else if (number != transfer && !restoring) {
-            joiner.restart("the sponsor started another transfer", saidReady);
+                    context::execute, this, windowBytes, context.environment().mayBlock());
+        } else if (number != transfer) {
+            failed("the sponsor started another transfer");
         }
     }
 
@@ -131,8 +127,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     public void ended(ByteReader in) {
         long number = in.getLong();
         in.atEnd();
-        if (number == transfer && !restoring) {
-            joiner.restart(sponsor + " has aborted the state transfer to this node", saidReady);
+        if (number == transfer) {
+            failed(sponsor + " has aborted the state transfer to this node");
         }
     }
 
@@ -141,6 +137,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         long number = in.getLong();
         long offset = in.getLong();
         long end = in.getLong();
+        long snapshotBytes = in.getLong();
         int followed = in.getInt();
         ChunkReceiver into = stream;
         if (into == null || number != transfer) {
@@ -148,54 +145,74 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
         heardNanos = context.now();
         context.counters().add(Count.TRANSFER_RECEIVED_BYTES, in.remaining());
-        into.chunk(offset, end, followed, slab.slice(in.position(), in.remaining()));
+        into.chunk(new Chunk(offset, end, snapshotBytes, followed, slab.slice(in.position(), in.remaining())));
         follow();
+        into.credit();
     }
 
     @Override
     public void credit(Credit credit) {
         ByteWriter body = new ByteWriter()
                 .putLong(transfer)
-                .putLong(credit.offset())
+                .putLong(credit.received())
+                .putLong(credit.processed())
                 .putInt(credit.repeats())
                 .putLong(credit.repeatFrom());
         sender.send(sponsor, FrameKind.CREDIT, body, context.now());
     }
 
-    @Override
-    public void failed(String why) {
-        joiner.restart(why, saidReady);
+    private void failed(String why) {
+        abort(() -> joiner.restart(why, saidReady));
+    }
+
+    /**
+     * Restarts the join, but not while another thread works on the models. A restore that waits for more of the snapshot is aborted. One
+     * that has all of it continues, since this node may be the last with the state; a later tick finds the reason to restart again.
+     */
+    private void abort(Runnable restartJoin) {
+        ChunkReceiver from = stream;
+        if (!restoring) {
+            restartJoin.run();
+        } else if (from != null && !from.hasSnapshot() && restart == null) {
+            restart = restartJoin;
+            from.close();
+        }
     }
 
     @Override
-    public void snapshotComplete(Spool spool) {
+    public void snapshotReadable(InputStream snapshot) {
         restoring = true;
-        context.explain("restoring the group's state, received from " + sponsor);
+        explainRestore();
         StateMachineLookup machines = state.machines();
-        context.executors().transfer().execute(() -> restore(spool, machines));
+        context.executors().transfer().execute(() -> restore(snapshot, machines));
     }
 
-    private void restore(Spool spool, StateMachineLookup machines) {
+    private void explainRestore() {
+        context.explain((restoring ? "restoring" : "receiving") + " the group's state from " + sponsor);
+    }
+
+    private void restore(InputStream snapshot, StateMachineLookup machines) {
         try {
-            GroupSnapshot.Head restored = GroupSnapshot.restore(spool, machines);
-            context.execute(() -> restored(restored));
+            GroupSnapshot.Head restored = GroupSnapshot.restore(snapshot, machines);
+            if (snapshot.read() >= 0) {
+                throw new IOException("the snapshot has unexpected bytes at its end");
+            }
+            context.execute(() -> restoreEnded(() -> restored(restored)));
         } catch (OutOfMemoryError e) {
             GroupSnapshot.failOutOfMemory(context);
         } catch (IOException | RuntimeException | Error e) {
-            context.execute(() -> {
-                restoring = false;
-                if (!closed) {
-                    failed("the group's state could not be restored: " + e);
-                }
-            });
+            context.execute(() -> restoreEnded(() -> failed("the group's state could not be restored: " + e)));
+        }
+    }
+
+    private void restoreEnded(Runnable next) {
+        restoring = false;
+        if (!closed) {
+            (restart == null ? next : restart).run();
         }
     }
 
     private void restored(GroupSnapshot.Head restored) {
-        restoring = false;
-        if (closed) {
-            return;
-        }
         Optional<String> refusal = joiner.adopt(restored);
         if (refusal.isPresent()) {
             failed(refusal.get());
@@ -275,13 +292,15 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         ChunkReceiver from = stream;
         Peer peer = peers.find(sponsor);
         boolean gone = peer == null || peer.isGone() || nowNanos - heardNanos > silenceLimitNanos;
-        if (gone && !restoring) {
-            joiner.restart(sponsor + ", this node's sponsor, is gone or silent", saidReady);
+        if (gone) {
+            failed(sponsor + ", this node's sponsor, is gone or silent");
+        }
+        if (closed) {
             return;
         }
         peers.lease(sponsor, "", nowNanos + silenceLimitNanos);
         if (from != null) {
-            from.remind();
+            from.credit();
         } else {
             // If the sponsor gave up before the transfer began, it answers this with ENDED.
             credit(Credit.NONE);
@@ -297,9 +316,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         ChunkReceiver from = stream;
         long received = from == null ? 0 : from.receivedBytes();
         boolean hasAll = from != null && head.isPresent() && from.lagBytes() == 0;
-        if (received > receivedBytes || restoring || hasAll) {
-            if (reportedStall && !restoring && head.isEmpty()) {
-                context.explain("receiving the group's state from " + sponsor);
+        boolean isBusy = from != null && restoring && from.isReaderBusy();
+        if (received > receivedBytes || isBusy || hasAll) {
+            if (reportedStall && head.isEmpty()) {
+                explainRestore();
             }
             receivedBytes = received;
             progressNanos = nowNanos;
@@ -308,7 +328,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
         long limitNanos = (RESTART_FACTOR << Math.min(DOUBLINGS_LIMIT, joiner.stalls())) * silenceLimitNanos;
         if (nowNanos - progressNanos > limitNanos) {
-            joiner.stalled(sponsor, saidReady);
+            abort(() -> joiner.stalled(sponsor, saidReady));
         } else if (!reportedStall && nowNanos - progressNanos > REPORT_FACTOR * silenceLimitNanos) {
             reportedStall = true;
             String why = "the state transfer from " + sponsor + " has stalled after " + received

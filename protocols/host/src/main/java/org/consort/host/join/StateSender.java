@@ -10,10 +10,13 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.peers.FrameSender;
+import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.state.GroupState;
+import org.consort.host.transfer.Chunk;
 import org.consort.host.transfer.ChunkSender;
 import org.consort.host.transfer.Credit;
 import org.consort.host.transfer.LogTail;
+import org.consort.host.transfer.OutgoingSnapshot;
 import org.consort.host.transfer.Spool;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.ByteWriter;
@@ -27,6 +30,13 @@ final class StateSender {
     private static final Logger LOG = LoggerFactory.getLogger(StateSender.class);
 
     private static final long TAIL_MEMORY_BYTES = 1L << 26;
+    private static final long BEHIND_BYTES = 1L << 26;
+
+    /** The snapshot's writer may be this many windows ahead of the joiner. */
+    private static final int SNAPSHOT_WINDOWS = 2;
+
+    /** The longest time that the snapshot's writer waits for the joiner before it continues in a file. */
+    private static final long WRITER_WAIT_NANOS = 1_000_000_000L;
 
     /** How far a joiner may lag when it is admitted. The group then waits for about this long. */
     private static final long DELAY_LIMIT_NANOS = 100_000_000L;
@@ -43,11 +53,15 @@ final class StateSender {
     private final GroupState state;
     private final FrameSender sender;
     private final Consumer<String> wroteState;
+    private boolean announced;
     private long markOffset;
     private long markNanos;
     private long delayNanos = Long.MAX_VALUE;
 
-    /** @param wroteState receives the reason why the snapshot could not be written; empty if it was */
+    /**
+     * @param wroteState receives the reason why the snapshot could not be written; empty if it was
+     * @param restarts how many earlier transfers to this joiner have failed
+     */
     StateSender(
             MemberContext context,
             GroupState state,
@@ -55,7 +69,7 @@ final class StateSender {
             Consumer<String> wroteState,
             Member joiner,
             long transfer,
-            long behindBytes,
+            int restarts,
             long nowNanos) {
         this.context = context;
         this.state = state;
@@ -72,39 +86,60 @@ final class StateSender {
                         () -> new Spool(context.environment().dataDirectory(), 0)),
                 new LogTail.Limits(
                         bounds.transferTailBytes(), Math.min(TAIL_MEMORY_BYTES, bounds.transferTailBytes())));
-        this.stream = new ChunkSender(
-                context.executors().transfer(),
-                context::execute,
-                this::chunk,
-                new ChunkSender.Limits(bounds.transferWindowBytes(), behindBytes),
-                tail);
+        this.stream = new ChunkSender(context::execute, context::now, this::chunk, limits(context, restarts), tail);
     }
 
-    private boolean chunk(long offset, long end, int followed, byte[] bytes) {
-        FrameSender.Chunk chunk = new FrameSender.Chunk(transfer, offset, end, followed, bytes);
-        boolean sent = sender.chunk(joiner.id(), chunk, context.now());
-        context.counters().add(Count.TRANSFER_SENT_BYTES, sent ? bytes.length : 0);
+    private static ChunkSender.Limits limits(MemberContext context, int restarts) {
+        long windowBytes = context.settings().bounds().transferWindowBytes();
+        // A joiner is least behind right after a snapshot. So a new snapshot is tried a few times before the joiner is
+        // allowed to be further behind.
+        long behindBytes = BEHIND_BYTES << restarts / 4;
+        // A model may have given up the last snapshot because it was open for too long.
+        long waitNanos = restarts == 0 && context.environment().mayBlock() ? WRITER_WAIT_NANOS : 0;
+        return new ChunkSender.Limits(
+                windowBytes, behindBytes, new OutgoingSnapshot.Limits(SNAPSHOT_WINDOWS * windowBytes, waitNanos));
+    }
+
+    private boolean chunk(Chunk chunk) {
+        if (!announced) {
+            announce();
+        }
+        int length = chunk.bytes().remaining();
+        boolean sent = sender.chunk(joiner.id(), transfer, chunk, context.now());
+        context.counters().add(Count.TRANSFER_SENT_BYTES, sent ? length : 0);
         return sent;
+    }
+
+    private void announce() {
+        announced = true;
+        ByteWriter body = new ByteWriter()
+                .putLong(transfer)
+                .putLong(context.settings().bounds().transferWindowBytes());
+        sender.send(joiner.id(), FrameKind.BEGIN, body, context.now());
     }
 
     /** Takes a snapshot of the current state, and writes it in the background. */
     void begin() {
         GroupSnapshot snapshot = state.snapshot();
-        Spool spool = new Spool(context.environment().dataDirectory());
-        context.executors().transfer().execute(() -> write(snapshot, spool));
+        // The writer may wait for the joiner, so it has a thread of its own. The thread ends with this task.
+        try (TaskExecutor writer = context.environment().executor("consort-" + context.name() + "-transfer")) {
+            writer.execute(() -> write(snapshot, stream.snapshot()));
+        }
     }
 
-    private void write(GroupSnapshot snapshot, Spool spool) {
+    private void write(GroupSnapshot snapshot, OutgoingSnapshot out) {
         try {
-            snapshot.writeTo(spool);
+            snapshot.writeTo(out);
             context.execute(() -> {
                 wroteState.accept("");
-                stream.spooled(spool);
-                tick();
+                stream.snapshotWritten();
             });
         } catch (IOException | RuntimeException | Error e) {
+            if (out.isDiscarded()) {
+                LOG.debug("group={} joiner={} the transfer ended before its snapshot", context.name(), joiner.id(), e);
+                return;
+            }
             LOG.warn("CONSORT-H501 group={} joiner={} snapshot can't be written", context.name(), joiner.id(), e);
-            ChunkSender.discard(spool);
             String why = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
             context.execute(() -> {
                 wroteState.accept(why);
@@ -116,8 +151,8 @@ final class StateSender {
     /** The joiner confirms a part of the stream. */
     void credit(Credit credit, long nowNanos) {
         stream.credit(credit);
-        if (stream.confirmed() >= markOffset) {
-            delayNanos = nowNanos - markNanos;
+        if (stream.isWritten() && stream.processed() >= markOffset) {
+            delayNanos = markOffset == 0 ? Long.MAX_VALUE : nowNanos - markNanos;
             markOffset = stream.end();
             markNanos = nowNanos;
         }
@@ -126,7 +161,7 @@ final class StateSender {
 
     /** Whether the joiner has received the snapshot. */
     boolean hasSentState() {
-        return stream.isSpooled() && stream.confirmed() >= stream.snapshotBytes();
+        return stream.confirmed() >= stream.snapshotBytes();
     }
 
     /**
@@ -134,7 +169,7 @@ final class StateSender {
      * can't judge this, since it knows only what has arrived over a link that may be slow.
      */
     boolean hasCaughtUp(long nowNanos) {
-        boolean hasAll = stream.isSpooled() && stream.confirmed() == stream.end();
+        boolean hasAll = stream.isWritten() && stream.processed() == stream.end();
         return hasAll || delayNanos <= DELAY_LIMIT_NANOS && nowNanos - markNanos <= DELAY_LIMIT_NANOS;
     }
 
@@ -152,11 +187,10 @@ final class StateSender {
         }
     }
 
-    /** Repeats how long the snapshot is, until the joiner has begun to receive it. */
+    /** Repeats that the transfer begins, until the joiner has received some of it. */
     void tick() {
-        if (stream.isSpooled() && stream.confirmed() == 0) {
-            ByteWriter body = new ByteWriter().putLong(transfer).putLong(stream.snapshotBytes());
-            sender.send(joiner.id(), FrameKind.BEGIN, body, context.now());
+        if (announced && stream.confirmed() == 0) {
+            announce();
         }
         stream.pump();
         stream.remind();

@@ -3,6 +3,7 @@ package org.consort.host.peers;
 import java.nio.ByteBuffer;
 import org.consort.MemberId;
 import org.consort.host.network.NetworkPath;
+import org.consort.host.transfer.Chunk;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Frame;
@@ -38,16 +39,16 @@ public final class FrameSender {
     }
 
     /** Sends a part of a transfer; false if it has to be sent again. */
-    public boolean chunk(MemberId to, Chunk chunk, long nowNanos) {
+    public boolean chunk(MemberId to, long transfer, Chunk chunk, long nowNanos) {
         Peer peer = peers.find(to);
         if (peer != null && !flush(peer, nowNanos)) {
             return false;
         }
         frame.clear().putByte(FrameKind.CHUNK).putInt(0);
-        frame.putLong(chunk.transfer()).putLong(chunk.offset()).putLong(chunk.end());
-        frame.putInt(chunk.followed());
-        Slab slab = Slab.of(ByteBuffer.wrap(chunk.bytes()));
-        frame.putRange(slab, 0, chunk.bytes().length);
+        frame.putLong(transfer).putLong(chunk.offset()).putLong(chunk.end());
+        frame.putLong(chunk.snapshotBytes()).putInt(chunk.followed());
+        Slab slab = Slab.of(chunk.bytes().slice());
+        frame.putRange(slab, 0, chunk.bytes().remaining());
         boolean passed = recordIfSent(to, peers.pathTo(to).channel.offer(to, frame), nowNanos);
         frame.clear();
         slab.release();
@@ -112,7 +113,4 @@ public final class FrameSender {
         }
         return true;
     }
-
-    /** A part of a state transfer. */
-    public record Chunk(long transfer, long offset, long end, int followed, byte[] bytes) {}
 }

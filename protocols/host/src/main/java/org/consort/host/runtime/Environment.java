@@ -35,6 +35,11 @@ public interface Environment {
     /** A pool of this many threads, with this name prefix: tasks may block and overtake each other. */
     TaskExecutor pool(String name, int threads);
 
+    /** Whether a task of an executor may wait for another thread. It may not in a simulation, where one thread runs all tasks. */
+    default boolean mayBlock() {
+        return false;
+    }
+
     /** Runs a task on no thread in particular after this time, unless the registration is closed before. */
     Registration after(long delayNanos, Runnable task);
 

@@ -57,6 +57,11 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
+    public boolean mayBlock() {
+        return true;
+    }
+
+    @Override
     public Registration after(long delayNanos, Runnable task) {
         try {
             Future<?> scheduled = alarms.schedule(task, delayNanos, TimeUnit.NANOSECONDS);

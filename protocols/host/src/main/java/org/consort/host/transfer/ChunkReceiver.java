@@ -1,6 +1,6 @@
 package org.consort.host.transfer;
 
-import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
@@ -9,8 +9,8 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 
 /**
- * The joiner's end of a stream: puts the snapshot into a spool and cuts the log tail into records. Group's thread, except for
- * writing the spool.
+ * The joiner's end of a stream: passes the snapshot on to the thread that restores it, and cuts the log tail into records. It holds
+ * at most one window of the stream, and uses no disk. Group's thread.
  *
  * <p>A link keeps the order of its frames, and loses some only when it breaks. So a chunk is lost if a later one arrives first,
  * and a chunk that is only late is never requested again, however slow the link is. Chunks that the sponsor sent before it
@@ -20,6 +20,9 @@ public final class ChunkReceiver {
 
     private static final int RECORD_LIMIT_BYTES = Block.LIMIT_BYTES + (1 << 20);
 
+    /** A snapshot is not read before this much of it, or all, has arrived. Less than the smallest window. */
+    private static final int START_BYTES = 1 << 18;
+
     /** The joiner that the stream belongs to. */
     public interface Owner {
         /**
@@ -28,104 +31,96 @@ public final class ChunkReceiver {
          */
         void credit(Credit credit);
 
-        /** The snapshot is complete. */
-        void snapshotComplete(Spool spool);
-
-        /** The stream can't continue. */
-        void failed(String why);
+        /** The snapshot can be read, on another thread. A read waits for bytes that have not arrived yet. Called once. */
+        void snapshotReadable(InputStream snapshot);
     }
 
     /** A record of the tail: its kind, and its body. */
     public record Record(int kind, ByteBuffer body) {}
 
-    private final Executor executor;
-    private final Executor group;
     private final Owner owner;
-    private final Spool spool;
-    private final long snapshotBytes;
+    private final IncomingSnapshot snapshot;
+    private final long windowBytes;
+    private final boolean mayBlock;
     private final int tailLimitBytes;
     private ByteBuffer tail = ByteBuffer.allocate(1 << 12).order(ByteOrder.LITTLE_ENDIAN);
+    private long snapshotBytes = Chunk.UNKNOWN;
     private long expected;
     private long known;
-    private long dealtWith;
     private int repeats;
     private long repeatFrom;
+    private boolean readable;
     private boolean closed;
 
-    /** Creates a stream that waits for its first chunk. */
-    public ChunkReceiver(Executor executor, Executor group, Owner owner, Spool spool, Sizes sizes) {
-        this.executor = executor;
-        this.group = group;
-        this.owner = owner;
-        this.spool = spool;
-        this.snapshotBytes = sizes.snapshotBytes();
-        this.tailLimitBytes = (int) Math.min(Integer.MAX_VALUE / 2, sizes.windowBytes() + RECORD_LIMIT_BYTES);
-        this.known = sizes.snapshotBytes();
-    }
-
-    /** How long the snapshot is, and how far the sponsor may run ahead. */
-    public record Sizes(long snapshotBytes, long windowBytes) {}
-
     /**
-     * Takes a chunk.
+     * Creates a stream that waits for its first chunk.
      *
-     * @param end how much of the stream the sponsor had when it sent the chunk
-     * @param followed how many requests to send again the sponsor had followed
-     * @param bytes borrowed; none if the sponsor only says how far it has sent the stream
+     * @param windowBytes how far the sponsor may run ahead
+     * @param mayBlock whether the snapshot's reader may wait. If not, the whole snapshot is collected in memory first
      */
-    public void chunk(long offset, long end, int followed, ByteBuffer bytes) {
-        known = Math.max(known, end);
-        if (offset > expected && followed == repeats) {
-            repeats++;
-            repeatFrom = expected;
-            credit();
-        }
-        if (offset != expected || !bytes.hasRemaining()) {
-            return;
-        }
-        expected += bytes.remaining();
-        if (offset < snapshotBytes) {
-            if (expected > snapshotBytes) {
-                throw new MalformedException("a chunk extends beyond the end of the snapshot");
-            }
-            write(bytes);
-        } else {
-            append(bytes);
-        }
+    public ChunkReceiver(Executor group, Owner owner, long windowBytes, boolean mayBlock) {
+        this.owner = owner;
+        this.windowBytes = windowBytes;
+        this.mayBlock = mayBlock;
+        this.snapshot =
+                new IncomingSnapshot(mayBlock ? windowBytes : Long.MAX_VALUE, () -> group.execute(this::madeRoom));
+        this.tailLimitBytes = (int) Math.min(Integer.MAX_VALUE / 2, windowBytes + RECORD_LIMIT_BYTES);
     }
 
-    private void write(ByteBuffer bytes) {
-        byte[] copy = new byte[bytes.remaining()];
-        bytes.get(copy);
-        long upTo = expected;
-        executor.execute(() -> {
-            String failure = write(copy);
-            group.execute(() -> written(upTo, failure));
-        });
-    }
-
-    private String write(byte[] bytes) {
-        try {
-            spool.write(bytes, 0, bytes.length);
-            return "";
-        } catch (IOException e) {
-            return "the snapshot can't be stored: " + e;
-        }
-    }
-
-    private void written(long upTo, String failure) {
+    /** Takes a chunk. The sponsor learns of it with the next call of {@link #credit}. */
+    public void chunk(Chunk chunk) {
         if (closed) {
             return;
         }
-        if (!failure.isEmpty()) {
-            owner.failed(failure);
+        known = Math.max(known, chunk.end());
+        if (chunk.offset() > expected && chunk.followed() == repeats) {
+            repeats++;
+            repeatFrom = expected;
+        }
+        if (chunk.offset() != expected) {
             return;
         }
-        dealtWith = upTo;
-        credit();
-        if (upTo == snapshotBytes) {
-            owner.snapshotComplete(spool);
+        if (chunk.snapshotBytes() != snapshotBytes) {
+            if (snapshotBytes != Chunk.UNKNOWN || chunk.snapshotBytes() < expected) {
+                throw new MalformedException("a snapshot of " + chunk.snapshotBytes() + " bytes");
+            }
+            snapshotBytes = chunk.snapshotBytes();
         }
+        int length = chunk.bytes().remaining();
+        if (expected < snapshotBytes) {
+            appendToSnapshot(chunk.bytes());
+        } else {
+            append(chunk.bytes());
+        }
+        expected += length;
+        if (hasSnapshot()) {
+            snapshot.complete();
+        }
+        if (!readable && (hasSnapshot() || mayBlock && expected >= START_BYTES)) {
+            readable = true;
+            owner.snapshotReadable(snapshot);
+        }
+    }
+
+    private void appendToSnapshot(ByteBuffer bytes) {
+        long end = expected + bytes.remaining();
+        if (end > snapshotBytes) {
+            throw new MalformedException("a chunk extends beyond the end of the snapshot");
+        }
+        if (mayBlock && end > snapshot.consumed() + windowBytes) {
+            throw new MalformedException("the sponsor sent more than its window allows");
+        }
+        snapshot.append(expected, bytes);
+    }
+
+    /** Whether the whole snapshot has arrived. */
+    public boolean hasSnapshot() {
+        return expected >= snapshotBytes;
+    }
+
+    /** Whether the snapshot's reader has something to do, and so does not wait for the sponsor. */
+    public boolean isReaderBusy() {
+        return readable && (hasSnapshot() || snapshot.consumed() < expected);
     }
 
     private void append(ByteBuffer bytes) {
@@ -156,13 +151,11 @@ public final class ChunkReceiver {
         return Optional.of(new Record(tail.get(from), body));
     }
 
-    /** This many bytes of the tail are processed: the sponsor may send as many more. */
+    /** This many bytes of the tail are processed: with the next credit, the sponsor may send as many more. */
     public void consumed(int bytes) {
         if (bytes > 0) {
             tail.limit(tail.position()).position(bytes);
             tail.compact();
-            dealtWith = expected - tail.position();
-            credit();
         }
     }
 
@@ -176,18 +169,22 @@ public final class ChunkReceiver {
         return expected;
     }
 
-    /** Repeats the last credit, in case it was lost. To be called at every tick. */
-    public void remind() {
-        credit();
+    /** Tells the sponsor how far the stream has come. To be called after each chunk, and at every tick in case a credit was lost. */
+    public void credit() {
+        long read = snapshot.consumed();
+        long processed = mayBlock && read < snapshotBytes ? read : expected - tail.position();
+        owner.credit(new Credit(expected, processed, repeats, repeatFrom));
     }
 
-    private void credit() {
-        owner.credit(new Credit(dealtWith, repeats, repeatFrom));
+    private void madeRoom() {
+        if (!closed) {
+            credit();
+        }
     }
 
-    /** Releases everything. */
+    /** Takes no more chunks, and lets the snapshot's reader fail. */
     public void close() {
         closed = true;
-        executor.execute(() -> ChunkSender.discard(spool));
+        snapshot.abort();
     }
 }

@@ -1,24 +1,25 @@
 package org.consort.host.transfer;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sponsor's end of a joiner's stream: sends the snapshot, then the log tail, in chunks, at most one window ahead of
- * what the joiner has confirmed. Chunks may be lost; then the joiner asks for them again from an offset.
+ * The sponsor's end of a joiner's stream: sends the snapshot while it is written, then the log tail, in chunks. It is at most one window
+ * ahead of what the joiner has processed, and at most one {@link CongestionWindow} ahead of what the joiner has received. Chunks may be
+ * lost; then the joiner asks for them again from an offset.
  *
- * <p>Group's thread, except for reading the spool: this may block on a disk, and runs on the transfer executor.
+ * <p>Group's thread, except for writing the snapshot and reading spools.
  */
 public final class ChunkSender {
-
-    /** The largest chunk, in bytes. */
-    public static final int CHUNK_BYTES = 1 << 18;
 
     /**
      * A joiner that is further behind than this many times the length of the snapshot catches up faster with a new
@@ -26,74 +27,98 @@ public final class ChunkSender {
      */
     private static final int TAIL_SHARE = 4;
 
-    private static final int CHUNKS_AT_ONCE = 4;
+    private static final int READ_BYTES = 1 << 18;
+    private static final int READS_AT_ONCE = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(ChunkSender.class);
 
     /**
      * How far the joiner may be behind.
      *
-     * @param windowBytes what was sent and not confirmed
-     * @param behindBytes what there is and was not confirmed, beside a multiple of the snapshot's length
+     * @param windowBytes what was sent and not processed
+     * @param behindBytes what there is and was not received, beside a multiple of the snapshot's length
+     * @param snapshot how far the snapshot's writer may run ahead
      */
-    public record Limits(long windowBytes, long behindBytes) {}
+    public record Limits(long windowBytes, long behindBytes, OutgoingSnapshot.Limits snapshot) {}
 
-    /** Sends a chunk; false if it can't be sent now. */
+    /** The link to the joiner. */
     public interface Wire {
-        /**
-         * Sends a part of the stream.
-         *
-         * @param end how much of the stream there is
-         * @param followed how many of the joiner's requests to send again were followed
-         */
-        boolean chunk(long offset, long end, int followed, byte[] bytes);
+        /** Sends a part of the stream; false if it can't be sent now. */
+        boolean chunk(Chunk chunk);
     }
 
-    private final Executor executor;
     private final Executor group;
+    private final LongSupplier clock;
     private final Wire wire;
     private final Limits limits;
     private final LogTail tail;
-    private @Nullable Spool spool;
-    private long snapshotBytes = -1;
+    private final OutgoingSnapshot snapshot;
+    private final CongestionWindow congestion;
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private long snapshotBytes = Chunk.UNKNOWN;
+    /** How much of the snapshot can be sent. */
+    private long written;
+
     private long confirmed;
+    private long processed;
     private long sent;
     private long furthest;
     private int followed;
 
-    /** Chunks from the spool, the first of which is at this offset: kept until the link takes them. */
-    private Queue<byte[]> read = new ArrayDeque<>();
+    /** Bytes from a spool, which begin at this offset: kept until the link takes them. */
+    private Queue<ByteBuffer> read = new ArrayDeque<>();
 
     private long readAt = -1;
     private boolean reading;
     private boolean closed;
     private boolean broken;
 
-    /** Creates a stream whose snapshot is still being written. */
-    public ChunkSender(Executor executor, Executor group, Wire wire, Limits limits, LogTail tail) {
-        this.executor = executor;
+    /**
+     * Creates a stream whose snapshot is still to be written. The snapshot overflows to the same place as the tail.
+     *
+     * @param clock monotonic, in nanoseconds
+     */
+    public ChunkSender(Executor group, LongSupplier clock, Wire wire, Limits limits, LogTail tail) {
         this.group = group;
+        this.clock = clock;
         this.wire = wire;
         this.limits = limits;
         this.tail = tail;
+        this.snapshot = new OutgoingSnapshot(limits.snapshot(), tail.overflow(), this::grown);
+        this.congestion = new CongestionWindow(limits.windowBytes());
     }
 
-    /** The snapshot is written. */
-    public void spooled(Spool written) {
-        if (closed) {
-            executor.execute(() -> discard(written));
-            return;
+    /** Where one other thread writes the snapshot. It may block. */
+    public OutgoingSnapshot snapshot() {
+        return snapshot;
+    }
+
+    private void grown() {
+        if (!woken.getAndSet(true)) {
+            group.execute(() -> {
+                woken.set(false);
+                written = snapshot.available();
+                pump();
+            });
         }
-        spool = written;
-        snapshotBytes = written.length();
+    }
+
+    /** The snapshot's writer has finished. It may have written nothing. */
+    public void snapshotWritten() {
+        snapshotBytes = snapshot.finish();
+        written = snapshotBytes;
+        pump();
+        if (snapshotBytes == 0) {
+            remind();
+        }
     }
 
     /** Whether the snapshot is written. */
-    public boolean isSpooled() {
-        return snapshotBytes >= 0;
+    public boolean isWritten() {
+        return snapshotBytes != Chunk.UNKNOWN;
     }
 
-    /** Length of the snapshot. */
+    /** Length of the snapshot; {@link Chunk#UNKNOWN} until it is written. */
     public long snapshotBytes() {
         return snapshotBytes;
     }
@@ -118,17 +143,17 @@ public final class ChunkSender {
      * the transfer must begin again.
      */
     public boolean isBroken() {
-        return broken || isSpooled() && tail.length() > limits.behindBytes() + TAIL_SHARE * snapshotBytes;
+        return broken || isWritten() && tail.length() > limits.behindBytes() + TAIL_SHARE * snapshotBytes;
     }
 
     /** The end of what can be sent now. */
     public long end() {
-        return snapshotBytes + tail.end();
+        return isWritten() ? snapshotBytes + tail.end() : written;
     }
 
     /** The joiner confirms a part of the stream, and may need some of it again. */
     public void credit(Credit credit) {
-        if (credit.offset() > furthest || credit.repeatFrom() > furthest) {
+        if (credit.received() > furthest || credit.processed() > credit.received() || credit.repeatFrom() > furthest) {
             return;
         }
         boolean isNew = credit.repeats() < followed || credit.repeats() > followed && credit.repeatFrom() < confirmed;
@@ -138,49 +163,81 @@ public final class ChunkSender {
             broken = true;
             return;
         }
-        confirmed = Math.max(confirmed, credit.offset());
+        confirmed = Math.max(confirmed, credit.received());
+        processed = Math.max(processed, credit.processed());
         if (credit.repeats() > followed) {
             followed = credit.repeats();
             sent = credit.repeatFrom();
+            congestion.lost();
         }
         sent = Math.max(sent, confirmed);
-        if (confirmed > snapshotBytes) {
+        congestion.received(confirmed, clock.getAsLong());
+        if (confirmed < snapshotBytes) {
+            snapshot.release(confirmed);
+        } else {
+            snapshot.discard();
             tail.release(confirmed - snapshotBytes);
         }
     }
 
-    /** What the joiner confirmed. */
+    /** What the joiner has received. */
     public long confirmed() {
         return confirmed;
     }
 
-    /** Sends what the window allows. */
+    /** What the joiner has restored or applied. */
+    public long processed() {
+        return processed;
+    }
+
+    /** Sends what the windows allow. */
     public void pump() {
-        while (isSpooled()
-                && !reading
-                && !closed
-                && !broken
-                && sent < end()
-                && sent < confirmed + limits.windowBytes()) {
-            byte[] bytes = readAt == sent ? read.peek() : null;
+        while (!reading && !closed && !broken && sent < end() && sent < confirmed + congestion.bytes()) {
+            long most = Math.min(congestion.chunkBytes(), processed + limits.windowBytes() - sent);
+            ByteBuffer bytes = most > 0 ? next((int) Math.min(most, partEnd() - sent)) : null;
             if (bytes == null) {
-                LogTail.Stored stored = stored(sent);
-                if (stored != null) {
-                    readSpool(stored, sent);
-                    return;
-                }
-                bytes = tail.read(sent - snapshotBytes, CHUNK_BYTES);
-            }
-            if (!wire.chunk(sent, end(), followed, bytes)) {
                 return;
             }
-            sent += bytes.length;
-            furthest = Math.max(furthest, sent);
-            if (bytes == read.peek()) {
-                read.remove();
-                readAt = sent;
+            int length = bytes.remaining();
+            if (!wire.chunk(new Chunk(sent, end(), snapshotBytes, followed, bytes))) {
+                return;
             }
+            if (readAt == sent && !read.isEmpty()) {
+                skipRead(length);
+            }
+            sent += length;
+            furthest = Math.max(furthest, sent);
+            congestion.sent(sent, sent - confirmed, clock.getAsLong());
         }
+    }
+
+    /** No chunk has bytes of both the snapshot and the tail. */
+    private long partEnd() {
+        return sent < written ? written : end();
+    }
+
+    /** The next bytes to send; null if they have to be read from a spool first. */
+    private @Nullable ByteBuffer next(int most) {
+        ByteBuffer first = readAt == sent ? read.peek() : null;
+        if (first != null) {
+            return first.slice(first.position(), Math.min(most, first.remaining()));
+        }
+        LogTail.Stored stored = sent < snapshotBytes ? snapshot.stored(sent) : tail.stored(sent - snapshotBytes);
+        if (stored != null) {
+            readSpool(stored, sent);
+            return null;
+        }
+        return sent < snapshotBytes
+                ? snapshot.read(sent, most)
+                : ByteBuffer.wrap(tail.read(sent - snapshotBytes, most));
+    }
+
+    private void skipRead(int length) {
+        ByteBuffer first = read.element();
+        if (!first.position(first.position() + length).hasRemaining()) {
+            read.remove();
+        }
+        readAt += length;
     }
 
     /**
@@ -188,53 +245,49 @@ public final class ChunkSender {
      * chunk, the joiner would not notice otherwise that something is missing. To be called periodically.
      */
     public void remind() {
-        if (isSpooled() && !reading && !closed && sent > confirmed) {
-            wire.chunk(sent, end(), followed, new byte[0]);
+        boolean isEmpty = isWritten() && end() == 0;
+        if (!reading && !closed && (sent > confirmed || isEmpty)) {
+            wire.chunk(new Chunk(sent, end(), snapshotBytes, followed, ByteBuffer.allocate(0)));
         }
-    }
-
-    private LogTail.@Nullable Stored stored(long offset) {
-        Spool snapshot = spool;
-        return snapshot != null && offset < snapshotBytes
-                ? new LogTail.Stored(executor, snapshot, offset)
-                : tail.stored(offset - snapshotBytes);
     }
 
     private void readSpool(LogTail.Stored from, long offset) {
         reading = true;
         from.executor().execute(() -> {
-            Queue<byte[]> chunks = read(from);
-            group.execute(() -> wasRead(offset, chunks));
+            Queue<ByteBuffer> pieces = read(from);
+            group.execute(() -> wasRead(offset, pieces));
         });
     }
 
-    /** Reads several chunks at once, since each read needs a turn of the group's thread. */
-    private static Queue<byte[]> read(LogTail.Stored from) {
-        Queue<byte[]> chunks = new ArrayDeque<>();
+    /** Reads several pieces at once, since each read needs a turn of the group's thread. */
+    private static Queue<ByteBuffer> read(LogTail.Stored from) {
+        Queue<ByteBuffer> pieces = new ArrayDeque<>();
         try {
-            long at = from.offset();
-            while (chunks.size() < CHUNKS_AT_ONCE && at < from.spool().length()) {
-                byte[] chunk = from.spool().read(at, CHUNK_BYTES);
-                chunks.add(chunk);
-                at += chunk.length;
+            for (long at = from.offset(); pieces.size() < READS_AT_ONCE; ) {
+                byte[] piece = from.source().read(at, READ_BYTES);
+                if (piece.length == 0) {
+                    break;
+                }
+                pieces.add(ByteBuffer.wrap(piece));
+                at += piece.length;
             }
-            return chunks;
+            return pieces;
         } catch (IOException e) {
             LOG.warn("CONSORT-H502 a state transfer is aborted: its spool file can't be read", e);
             return new ArrayDeque<>();
         }
     }
 
-    private void wasRead(long offset, Queue<byte[]> chunks) {
+    private void wasRead(long offset, Queue<ByteBuffer> pieces) {
         reading = false;
         if (closed) {
             return;
         }
-        if (chunks.isEmpty()) {
+        if (pieces.isEmpty()) {
             broken = true;
             return;
         }
-        read = chunks;
+        read = pieces;
         readAt = offset;
         pump();
     }
@@ -243,10 +296,7 @@ public final class ChunkSender {
     public void close() {
         closed = true;
         tail.close();
-        Spool written = spool;
-        if (written != null) {
-            executor.execute(() -> discard(written));
-        }
+        snapshot.discard();
     }
 
     /** Closes a spool whose content nobody needs. */

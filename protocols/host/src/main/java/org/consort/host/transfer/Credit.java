@@ -3,12 +3,13 @@ package org.consort.host.transfer;
 /**
  * What a joiner confirms of its stream. Each credit contains everything that the earlier ones said, so only the last one has to arrive.
  *
- * @param offset everything below it is processed, and the sponsor may send more
+ * @param received everything below this offset has arrived, and the sponsor may forget it
+ * @param processed everything below this offset is restored or applied, and the sponsor may send one window more
  * @param repeats how often the joiner has asked to send again; 0 if it never missed anything
  * @param repeatFrom the offset that the last of these requests named
  */
-public record Credit(long offset, int repeats, long repeatFrom) {
+public record Credit(long received, long processed, int repeats, long repeatFrom) {
 
     /** Nothing has arrived yet. */
-    public static final Credit NONE = new Credit(0, 0, 0);
+    public static final Credit NONE = new Credit(0, 0, 0, 0);
 }

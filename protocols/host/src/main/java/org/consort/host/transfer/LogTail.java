@@ -47,7 +47,12 @@ public final class LogTail {
     public record Limits(long bytes, long memoryBytes) {}
 
     /** A position in a spool, and the executor that may read it. */
-    record Stored(Executor executor, Spool spool, long offset) {}
+    record Stored(Executor executor, Source source, long offset) {}
+
+    /** Reads like {@link Spool#read}. */
+    interface Source {
+        byte[] read(long offset, int most) throws IOException;
+    }
 
     /** A spool that begins at this offset. */
     private record Part(Spool spool, long begin) {}
@@ -72,6 +77,10 @@ public final class LogTail {
         this.group = group;
         this.overflow = overflow;
         this.limits = limits;
+    }
+
+    Overflow overflow() {
+        return overflow;
     }
 
     /** Appends a block; false if a bound is reached and the transfer has to begin again. */
@@ -190,7 +199,7 @@ public final class LogTail {
         for (Iterator<Part> last = spools.descendingIterator(); offset < memoryBegin && last.hasNext(); ) {
             Part part = last.next();
             if (part.begin() <= offset) {
-                return new Stored(overflow.executor(), part.spool(), offset - part.begin());
+                return new Stored(overflow.executor(), part.spool()::read, offset - part.begin());
             }
         }
         return null;

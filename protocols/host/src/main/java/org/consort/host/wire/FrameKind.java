@@ -21,11 +21,11 @@ public final class FrameKind {
     public static final int JOIN_REQUEST = 5;
     /** The answer to it: {@link JoinResponse}. */
     public static final int JOIN_RESPONSE = 6;
-    /** A transfer begins: [long transfer][long length of the snapshot in bytes]. */
+    /** A transfer begins: [long transfer][long window in bytes]. */
     public static final int BEGIN = 7;
-    /** Part of a transfer: [long transfer][long offset][long end of what is known][int requests to send again that were followed][bytes]. */
+    /** Part of a transfer: [long transfer][long offset][long end of what is known][long length of the snapshot][int requests to send again that were followed][bytes]. */
     public static final int CHUNK = 8;
-    /** The joiner dealt with all below an offset: [long transfer][long offset][int requests to send again so far][long from where]. */
+    /** How far the joiner is: [long transfer][long received][long processed][int requests to send again so far][long from where]. */
     public static final int CREDIT = 9;
     /** The joiner has caught up and has links both ways with everybody: [long transfer]. */
     public static final int READY = 10;

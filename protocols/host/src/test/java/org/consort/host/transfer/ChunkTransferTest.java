@@ -11,8 +11,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
 import org.consort.Delivery;
 import org.consort.host.runtime.DataDirectory;
@@ -76,11 +78,9 @@ class ChunkTransferTest {
     @Test
     void a_stream_arrives_whole_over_a_link_that_loses_and_repeats() throws IOException {
         byte[] snapshot = bytes(3_000_000);
-        Spool spool = new Spool(new DataDirectory(directory));
-        spool.write(snapshot);
-        Spool target = new Spool(new DataDirectory(directory));
-        Lossy link = new Lossy(snapshot.length, target);
-        link.out.spooled(spool);
+        Lossy link = new Lossy();
+        link.out.snapshot().write(snapshot);
+        link.out.snapshotWritten();
         for (int i = 1; i <= 500; i++) {
             byte[] body = bytes(i);
             link.out.append(new Block(1, Delivery.ATOMIC, i, Slab.of(ByteBuffer.wrap(body)), 0, i));
@@ -90,7 +90,7 @@ class ChunkTransferTest {
         }
         for (int i = 0; i < 1000 && blocks.size() < 500; i++) {
             link.pump();
-            link.in.remind();
+            link.in.credit();
             link.out.remind();
         }
         assertArrayEquals(snapshot, restored.get(0));
@@ -103,20 +103,29 @@ class ChunkTransferTest {
 
     @Test
     void a_joiner_asks_for_the_last_chunk_if_that_was_lost() throws IOException {
-        byte[] snapshot = bytes(1_000);
-        Spool spool = new Spool(new DataDirectory(directory));
-        spool.write(snapshot);
-        Lossy link = new Lossy(snapshot.length, new Spool(new DataDirectory(directory)));
-        link.out.spooled(spool);
+        Lossy link = new Lossy();
+        link.out.snapshot().write(bytes(1_000));
+        link.out.snapshotWritten();
         link.pump();
         link.cut = true;
         link.out.append(new Block(1, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.wrap(bytes(9))), 0, 9));
         link.pump();
         link.cut = false;
-        link.in.remind();
+        link.in.credit();
         link.out.remind();
         link.pump();
 
+        assertEquals(List.of(1), blocks);
+    }
+
+    @Test
+    void a_log_follows_an_empty_snapshot() {
+        Lossy link = new Lossy();
+        link.out.snapshotWritten();
+        link.pump();
+        assertEquals(0, restored.get(0).length);
+        link.out.append(new Block(1, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.wrap(bytes(9))), 0, 9));
+        link.pump();
         assertEquals(List.of(1), blocks);
     }
 
@@ -126,25 +135,29 @@ class ChunkTransferTest {
                 Runnable::run,
                 new LogTail.Overflow(Runnable::run, () -> new Spool(new DataDirectory(directory))),
                 new LogTail.Limits(1 << 20, 1 << 20));
+        final Queue<Runnable> events = new ArrayDeque<>();
         final ChunkSender out = new ChunkSender(
-                Runnable::run, Runnable::run, this::chunk, new ChunkSender.Limits(600_000, 1 << 20), tail);
-        final ChunkReceiver in;
+                events::add,
+                () -> 0,
+                this::chunk,
+                new ChunkSender.Limits(600_000, 1 << 20, new OutgoingSnapshot.Limits(1_000_000, 0)),
+                tail);
+        final ChunkReceiver in = new ChunkReceiver(events::add, this, 600_000, false);
         private int chunks;
         boolean cut;
 
-        Lossy(long snapshotBytes, Spool target) {
-            in = new ChunkReceiver(
-                    Runnable::run, Runnable::run, this, target, new ChunkReceiver.Sizes(snapshotBytes, 600_000));
-        }
-
         void pump() {
             out.pump();
+            while (!events.isEmpty()) {
+                events.remove().run();
+            }
         }
 
-        private boolean chunk(long offset, long end, int followed, byte[] bytes) {
+        private boolean chunk(Chunk chunk) {
             if (++chunks % 7 != 0 && !cut) {
-                in.chunk(offset, end, followed, ByteBuffer.wrap(bytes));
+                in.chunk(chunk);
                 follow();
+                in.credit();
             }
             return chunks % 11 != 0;
         }
@@ -161,21 +174,19 @@ class ChunkTransferTest {
 
         @Override
         public void credit(Credit credit) {
-            out.credit(credit);
+            events.add(() -> {
+                out.credit(credit);
+                out.pump();
+            });
         }
 
         @Override
-        public void snapshotComplete(Spool spool) {
-            try (InputStream stream = spool.open()) {
+        public void snapshotReadable(InputStream stream) {
+            try {
                 restored.add(stream.readAllBytes());
             } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
             }
-        }
-
-        @Override
-        public void failed(String why) {
-            throw new AssertionError(why);
         }
     }
 

@@ -3,6 +3,7 @@ package org.consort.host.transfer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -24,8 +25,6 @@ class LateChunksTest {
 
     @TempDir
     private Path folder;
-
-    private record Chunk(long offset, long end, int followed, byte[] bytes) {}
 
     private final Deque<Chunk> toJoiner = new ArrayDeque<>();
     private final Deque<Credit> toSponsor = new ArrayDeque<>();
@@ -50,14 +49,13 @@ class LateChunksTest {
     @Test
     void a_credit_counts_although_the_sponsor_has_gone_back_to_repeat_chunks() throws IOException {
         ChunkSender out = sponsor();
-        Spool snapshot = new Spool(new DataDirectory(folder));
-        snapshot.write(new byte[1000], 0, 1000);
-        out.spooled(snapshot);
+        out.snapshot().write(new byte[1000]);
+        out.snapshotWritten();
         out.pump();
         toJoiner.clear();
 
-        out.credit(new Credit(0, 1, 0));
-        out.credit(new Credit(1000, 1, 0));
+        out.credit(new Credit(0, 0, 1, 0));
+        out.credit(new Credit(1000, 1000, 1, 0));
         out.pump();
 
         assertEquals(1000, out.confirmed());
@@ -67,9 +65,8 @@ class LateChunksTest {
     /** How many bytes the joiner is behind after 200 ticks in which all that is sent arrives. */
     private long lagAfter(int bytes, int burst, int inTime) throws IOException {
         ChunkSender out = sponsor();
-        Spool snapshot = new Spool(new DataDirectory(folder));
-        snapshot.write(new byte[1000], 0, 1000);
-        out.spooled(snapshot);
+        out.snapshot().write(new byte[1000]);
+        out.snapshotWritten();
         ChunkReceiver in = joiner();
         out.pump();
         deliver(in, 1);
@@ -81,14 +78,14 @@ class LateChunksTest {
             out.pump();
         }
         deliver(in, inTime);
-        in.remind();
-        in.remind(); // two ticks without news
+        in.credit();
+        in.credit(); // two ticks without news
         credits(out);
         out.pump();
         for (int tick = 0; tick < 200; tick++) {
             deliver(in, Integer.MAX_VALUE);
             apply(in);
-            in.remind();
+            in.credit();
             credits(out);
             out.pump();
             out.remind();
@@ -103,9 +100,9 @@ class LateChunksTest {
                 new LogTail.Limits(1L << 32, 1 << 26));
         return new ChunkSender(
                 Runnable::run,
-                Runnable::run,
-                (offset, end, followed, bytes) -> toJoiner.add(new Chunk(offset, end, followed, bytes)),
-                new ChunkSender.Limits(WINDOW, 1 << 26),
+                () -> 0,
+                toJoiner::add,
+                new ChunkSender.Limits(WINDOW, 1 << 26, new OutgoingSnapshot.Limits(WINDOW, 0)),
                 tail);
     }
 
@@ -118,21 +115,15 @@ class LateChunksTest {
             }
 
             @Override
-            public void snapshotComplete(Spool spool) {}
-
-            @Override
-            public void failed(String why) {
-                throw new AssertionError(why);
-            }
+            public void snapshotReadable(InputStream snapshot) {}
         };
-        ChunkReceiver.Sizes sizes = new ChunkReceiver.Sizes(1000, WINDOW);
-        return new ChunkReceiver(Runnable::run, Runnable::run, owner, new Spool(new DataDirectory(folder)), sizes);
+        return new ChunkReceiver(Runnable::run, owner, WINDOW, false);
     }
 
     private void deliver(ChunkReceiver in, int most) {
         for (int i = 0; i < most && !toJoiner.isEmpty(); i++) {
-            Chunk chunk = toJoiner.remove();
-            in.chunk(chunk.offset, chunk.end, chunk.followed, ByteBuffer.wrap(chunk.bytes));
+            in.chunk(toJoiner.remove());
+            in.credit();
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -22,7 +23,8 @@ class LogTailTest {
 
     private static final int MEMORY = 4_000;
     private static final int SNAPSHOT = 1_000;
-    private static final ChunkSender.Limits LIMITS = new ChunkSender.Limits(600_000, 1 << 20);
+    private static final ChunkSender.Limits LIMITS =
+            new ChunkSender.Limits(600_000, 1 << 20, new OutgoingSnapshot.Limits(1 << 20, 0));
 
     @TempDir
     Path directory = Path.of(".");
@@ -60,9 +62,10 @@ class LogTailTest {
         return !out.isBroken();
     }
 
-    private boolean take(long offset, byte[] bytes, Random random) {
-        if (offset == received.size() && random.nextInt(5) > 0) {
-            received.write(bytes, 0, bytes.length);
+    private boolean take(Chunk chunk, Random random) {
+        ByteBuffer bytes = chunk.bytes();
+        if (chunk.offset() == received.size() && random.nextInt(5) > 0) {
+            received.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
             return true;
         }
         return random.nextBoolean();
@@ -72,15 +75,9 @@ class LogTailTest {
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
     void what_a_slow_joiner_has_yet_to_get_comes_whole_from_spool_and_memory(int seed) throws IOException {
         Random random = new Random(seed);
-        ChunkSender out = new ChunkSender(
-                executor::add,
-                group::add,
-                (at, end, followed, bytes) -> take(at, bytes, random),
-                LIMITS,
-                tail(1 << 20));
-        Spool snapshot = new Spool(new DataDirectory(directory));
-        snapshot.write(new byte[SNAPSHOT]);
-        out.spooled(snapshot);
+        ChunkSender out = new ChunkSender(group::add, () -> 0, chunk -> take(chunk, random), LIMITS, tail(1 << 20));
+        out.snapshot().write(new byte[SNAPSHOT]);
+        out.snapshotWritten();
         int hurry = 1;
         int repeats = 0;
         for (int turn = 0; turn < 20_000 || received.size() < SNAPSHOT + log.size(); turn++) {
@@ -94,7 +91,8 @@ class LogTailTest {
                 case 2 -> {
                     if (random.nextInt(hurry) == 0) {
                         out.pump();
-                        out.credit(new Credit(received.size() - random.nextInt(2), ++repeats, received.size()));
+                        int confirmed = received.size() - random.nextInt(2);
+                        out.credit(new Credit(confirmed, confirmed, ++repeats, received.size()));
                     }
                 }
                 default -> {
@@ -116,15 +114,13 @@ class LogTailTest {
     @Test
     void a_tail_ends_where_its_bounds_are() {
         Random random = new Random(1);
-        ChunkSender stuck =
-                new ChunkSender(executor::add, group::add, (at, end, followed, bytes) -> false, LIMITS, tail(1 << 30));
+        ChunkSender stuck = new ChunkSender(group::add, () -> 0, chunk -> false, LIMITS, tail(1 << 30));
         int appended = 0;
         while (append(stuck, 95, random)) {
             appended++;
         }
         assertEquals(MEMORY / 100, appended, "nothing was written to the spool");
-        ChunkSender long100 =
-                new ChunkSender(executor::add, group::add, (at, end, followed, bytes) -> false, LIMITS, tail(10_000));
+        ChunkSender long100 = new ChunkSender(group::add, () -> 0, chunk -> false, LIMITS, tail(10_000));
         appended = 0;
         while (append(long100, 95, random)) {
             appended++;

@@ -1,0 +1,95 @@
+package org.consort.host.transfer;
+
+/**
+ * How many bytes of a transfer may be in the network. The transfer shares its path with heartbeats and protocol frames, which wait behind
+ * whatever it has queued. So the window is what the path delivers in one round trip plus 25 ms. It follows the delay, as in TCP Vegas.
+ *
+ * <p>One chunk at a time is timed. A single late answer does not shrink the window, because a process may just have paused. Only a queue
+ * that stands for a whole interval does, as in CoDel. Group's thread.
+ */
+final class CongestionWindow {
+
+    private static final long LEAST_BYTES = 1 << 14;
+    private static final long FIRST_BYTES = 1 << 15;
+    private static final long QUEUE_NANOS = 25_000_000L;
+    private static final long INTERVAL_NANOS = 200_000_000L;
+    private static final int CHUNKS = 8;
+    private static final long NONE = Long.MAX_VALUE;
+
+    private final long mostBytes;
+    private long bytes = FIRST_BYTES;
+    private long baseNanos = NONE;
+
+    private long timedOffset = NONE;
+    private long timedNanos;
+    private long timedBytes;
+
+    private long lateSinceNanos = NONE;
+    private long lateTripNanos;
+    private long lateBytes;
+
+    CongestionWindow(long mostBytes) {
+        this.mostBytes = mostBytes;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** The size of a chunk: a link sends nothing else until a whole one is out. */
+    int chunkBytes() {
+        return (int) Math.min(RingBuffer.PIECE_BYTES, Long.highestOneBit(Math.max(FIRST_BYTES, bytes) / CHUNKS));
+    }
+
+    /** The stream was sent up to an offset, and this many bytes are in the network now. */
+    void sent(long offset, long inFlightBytes, long nowNanos) {
+        if (timedOffset == NONE) {
+            timedOffset = offset;
+            timedNanos = nowNanos;
+            timedBytes = inFlightBytes;
+        }
+    }
+
+    /** Chunks were lost, so the answer to the timed one says nothing about the path. */
+    void lost() {
+        timedOffset = NONE;
+    }
+
+    /** The joiner has received everything below an offset. */
+    void received(long offset, long nowNanos) {
+        if (offset < timedOffset) {
+            return;
+        }
+        timedOffset = NONE;
+        long tripNanos = Math.max(1, nowNanos - timedNanos);
+        baseNanos = Math.min(baseNanos, tripNanos);
+        // A quarter more, or the window would grow too slowly over a long distance.
+        long allowedNanos = baseNanos + baseNanos / 4 + QUEUE_NANOS;
+        long fittingBytes = (long) ((double) timedBytes * allowedNanos / tripNanos);
+        if (tripNanos <= allowedNanos) {
+            lateSinceNanos = NONE;
+            bytes = Math.max(bytes, Math.min(fittingBytes, Math.min(2 * bytes, mostBytes)));
+        } else {
+            late(tripNanos, fittingBytes, nowNanos);
+        }
+    }
+
+    private void late(long tripNanos, long fittingBytes, long nowNanos) {
+        if (lateSinceNanos == NONE) {
+            lateSinceNanos = nowNanos;
+            lateTripNanos = tripNanos;
+            lateBytes = fittingBytes;
+            return;
+        }
+        lateTripNanos = Math.min(lateTripNanos, tripNanos);
+        lateBytes = Math.max(lateBytes, fittingBytes);
+        if (nowNanos - lateSinceNanos >= INTERVAL_NANOS) {
+            lateSinceNanos = NONE;
+            if (bytes == LEAST_BYTES) {
+                // Others cause this delay. Giving way any longer would starve the transfer.
+                baseNanos = lateTripNanos;
+            }
+            bytes = Math.max(LEAST_BYTES, Math.min(bytes, lateBytes));
+        }
+    }
+}
