@@ -39,6 +39,7 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
     private final String address;
     private final long deadlineNanos;
     private Runnable onward = () -> {};
+    private boolean hasRead;
 
     AeronInboundHandshake(ControlConnection control, TransportContext context, String address) {
         super(context, address);
@@ -112,11 +113,12 @@ final class AeronInboundHandshake extends InboundHandshake<AeronChannel> impleme
 
     @Override
     public void heard(ByteBuffer in) {
+        hasRead = true;
         received(in);
     }
 
     @Override
     public void broke(String why, boolean refused) {
-        disconnected();
+        disconnected(hasRead);
     }
 }

@@ -14,6 +14,7 @@ import org.agrona.DirectBuffer;
 import org.consort.MemberId;
 import org.consort.links.InboundLink;
 import org.consort.links.NetworkErrors;
+import org.consort.links.ProgressReporter;
 import org.consort.links.Rejection;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
@@ -66,6 +67,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
     private final ReceiveBuffer receiveBuffer;
     private final FragmentHandler append = this::append;
     private final DataStream stream;
+    private final ProgressReporter progress;
     private State state = State.OPENING;
     private long registration;
     private @Nullable Subscription subscription;
@@ -89,6 +91,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         this.request = end.request();
         this.owner = owner;
         this.receiveBuffer = new ReceiveBuffer(context.buffers());
+        this.progress = new ProgressReporter(loop, this::reportProgress);
         ThreadLocalRandom random = ThreadLocalRandom.current();
         this.stream = new DataStream(
                 end.dataPort(), random.nextInt(2, Integer.MAX_VALUE), random.nextInt(2, Integer.MAX_VALUE));
@@ -237,6 +240,7 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         }
         if (reads != before) {
             dataAtNanos = nowNanos;
+            progress.received();
         } else if (state == State.DRAINING) {
             if (nowNanos - dataAtNanos > drainNanos()) {
                 finish();
@@ -277,6 +281,12 @@ final class AeronInboundLink implements InboundLink, ControlConnection.Listener 
         int term = open.termBufferLength();
         bad |= open.position() - before > term - (before & (term - 1));
         return taken > 0 || bad;
+    }
+
+    private void reportProgress() {
+        if (state == State.UP) {
+            control.send(WireFormat.PROGRESS);
+        }
     }
 
     private long drainNanos() {

@@ -74,7 +74,7 @@ final class AeronOutboundHandshake extends OutboundHandshake implements ControlC
     public void connected() {
         try {
             SocketChannel socket = control().socket();
-            if (!isDone() && !failsIfSelfConnected(socket.getLocalAddress(), socket.getRemoteAddress())) {
+            if (!isDone() && established(socket.getLocalAddress(), socket.getRemoteAddress())) {
                 // No larger than the link's datagrams: a path that carries those must not fail the handshake.
                 int datagramBytes = Math.max(
                         DatagramSize.LEAST_BYTES, context.settings().media().mtuBytes());

@@ -272,6 +272,12 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
         breakUp(why, false);
     }
 
+    @Override
+    public void abort(String why) {
+        control.reset();
+        breakUp(why);
+    }
+
     private void breakUp(String why, boolean goodbye) {
         if (state == State.GONE) {
             return;
@@ -335,7 +341,9 @@ final class AeronOutboundLink implements OutboundLink, ControlConnection.Listene
     public void heard(ByteBuffer in) {
         while (in.hasRemaining() && state != State.GONE) {
             byte word = in.get();
-            if (word == WireFormat.CONTROL_GOODBYE) {
+            if (word == WireFormat.PROGRESS) {
+                owner.progressed(this);
+            } else if (word == WireFormat.CONTROL_GOODBYE) {
                 control.send(WireFormat.GOODBYE_ACK);
                 breakUp("the peer closed the link", true);
             } else if (word == WireFormat.GOODBYE_ACK && state == State.LEAVING) {

@@ -156,6 +156,17 @@ final class ControlConnection {
         return socket.isOpen();
     }
 
+    /** Like {@link #close}, but discards what has not been sent, and tells the peer at once. */
+    void reset() {
+        try {
+            socket.setOption(StandardSocketOptions.SO_LINGER, 0);
+        } catch (IOException e) {
+            // It is closed already.
+            in.clear();
+        }
+        close();
+    }
+
     /** Closes the connection without notifying the listener. */
     void close() {
         owner = null;

@@ -19,5 +19,8 @@ final class WireFormat {
     /** On the control connection: acknowledges a good-bye. */
     static final byte GOODBYE_ACK = 3;
 
+    /** On the control connection, to the dialling side: more data was received. */
+    static final byte PROGRESS = 4;
+
     private WireFormat() {}
 }

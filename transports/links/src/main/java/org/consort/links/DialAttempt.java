@@ -1,5 +1,6 @@
 package org.consort.links;
 
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
@@ -10,11 +11,22 @@ public interface DialAttempt {
     /** Starts the attempt. The outcome may be called before this returns. */
     void start();
 
+    /** Makes the attempt, before it starts, use an address that was resolved earlier. Returns this attempt. */
+    default DialAttempt at(InetSocketAddress resolved) {
+        return this;
+    }
+
     /** Cancels the attempt. The outcome is not called. */
     void cancel();
 
-    /** The result of the attempt. One of its methods is called, once and on the loop, unless the attempt was cancelled. */
+    /** The result of the attempt. {@link #met} or {@link #failed} is called, once and on the loop, unless the attempt was cancelled. */
     interface Outcome {
+        /** The address is resolved, and the attempt starts to connect. */
+        default void connecting(InetSocketAddress to) {}
+
+        /** The peer's kernel has accepted the connection. If the attempt is cancelled now, it sends nothing. */
+        default void connected() {}
+
         /** A member accepted. The connection belongs to the callee from now on. */
         void met(DialedConnection connection, MemberId who);
 

@@ -184,7 +184,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
             return;
         }
         Greeting greeting = new Greeting(to);
-        DialAttempt attempt = dial(to, Optional.empty(), greeting);
+        DialAttempt attempt = new StaggeredDial(loop(), outcome -> dial(to, Optional.empty(), outcome), greeting);
         greeting.attempt = attempt;
         greetings.add(attempt);
         attempt.start();
@@ -248,12 +248,13 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         }
         LinkPeer peer = peers.get(to);
         OutboundLink link = peer == null ? null : peer.outbound();
-        if (link == null) {
+        if (peer == null || link == null) {
             return Offer.UNREACHABLE;
         }
         Offer offer = link.offer(frame);
         if (offer == Offer.ACCEPTED && link.markDirty()) {
             dirty.add(link);
+            peer.sent();
             touched();
         }
         return offer;

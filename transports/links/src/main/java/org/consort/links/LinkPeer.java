@@ -81,6 +81,13 @@ final class LinkPeer implements Reconnector.Owner {
         }
     }
 
+    /** Frames were offered to the link to the member. */
+    void sent() {
+        if (reconnector != null) {
+            reconnector.sent();
+        }
+    }
+
     void dialWith(@Nullable Reconnector wanted) {
         reconnector = wanted;
         lastRefusal = null;

@@ -19,6 +19,9 @@ public interface OutboundLink {
         /** The link was up, and broke. */
         void broke(OutboundLink link, String why, boolean goodbye);
 
+        /** The peer reports that it has received more data. */
+        void progressed(OutboundLink link);
+
         /** There is room again after an offer was BUSY. */
         void writable();
     }
@@ -49,6 +52,9 @@ public interface OutboundLink {
 
     /** Breaks the link, and notifies the owner. */
     void breakUp(String why);
+
+    /** Like {@link #breakUp}, but resets the connection: an orderly close would wait behind the data that is stuck in it. */
+    void abort(String why);
 
     /** Breaks the link without notifying the owner. Offered frames that have not been sent yet are lost. */
     void drop();

@@ -1,5 +1,6 @@
 package org.consort.links;
 
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -36,12 +37,16 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     /** Created in advance: linking the method reference when a link breaks would delay those that wait for evidence. */
     private final Runnable dial = this::dialNow;
 
+    private final StallDetector stalls;
+
+    private @Nullable InetSocketAddress resolved;
     private @Nullable DialAttempt attempt;
     private @Nullable OutboundLink link;
     private LinkEventLoop.@Nullable ScheduledTask next;
     private int quickTries = QUICK_MILLIS.length;
     private int youngLinks;
     private long upSinceNanos;
+    private long dialledNanos;
     private boolean stopped;
 
     /**
@@ -56,6 +61,24 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
         this.counters = counters;
         this.target = target;
         this.owner = owner;
+        this.stalls = new StallDetector(thread.loop(), this::probe, this::abort);
+    }
+
+    /** Frames were offered to the link. */
+    void sent() {
+        stalls.sent();
+    }
+
+    /** A probe does not look the name up again: the name server may be slow, or name another machine by now. */
+    private DialAttempt probe(DialAttempt.Outcome outcome) {
+        DialAttempt probe = target.dial().apply(outcome);
+        return resolved == null ? probe : probe.at(resolved);
+    }
+
+    private void abort(String why) {
+        if (link != null) {
+            link.abort(why);
+        }
     }
 
     String address() {
@@ -89,6 +112,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     @Nullable
     OutboundLink stop() {
         stopped = true;
+        stalls.reset();
         if (next != null) {
             next.cancel();
         }
@@ -102,7 +126,8 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
 
     private void dialNow() {
         if (!stopped && attempt == null && link == null) {
-            DialAttempt made = target.dial().apply(this);
+            DialAttempt made = new StaggeredDial(thread.loop(), target.dial(), this);
+            dialledNanos = thread.nowNanos();
             attempt = made;
             made.start();
         }
@@ -115,6 +140,11 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
         boolean quick = quickTries < QUICK_MILLIS.length;
         long nanos = quick ? TimeUnit.MILLISECONDS.toNanos(QUICK_MILLIS[quickTries++]) : target.probeNanos();
         next = thread.loop().schedule(dial, nanos);
+    }
+
+    @Override
+    public void connecting(InetSocketAddress to) {
+        resolved = to;
     }
 
     @Override
@@ -151,7 +181,12 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     @Override
     public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
         attempt = null;
-        dialLater();
+        if (!stopped && refusal == ConnectFailure.SILENT && thread.nowNanos() - dialledNanos >= target.probeNanos()) {
+            // The attempt itself took the interval. The network may come back during a further pause.
+            dialSoon();
+        } else {
+            dialLater();
+        }
         owner.refused(refusal, who, why);
     }
 
@@ -161,6 +196,7 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
             return;
         }
         link = null;
+        stalls.reset();
         counters.linksBroken.increment();
         youngLinks = thread.nowNanos() - upSinceNanos < target.probeNanos() ? youngLinks + 1 : 0;
         if (goodbye || youngLinks > YOUNG_LINKS_LIMIT) {
@@ -170,6 +206,13 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
             dialEagerly();
         }
         owner.down(why, goodbye);
+    }
+
+    @Override
+    public void progressed(OutboundLink reporting) {
+        if (link == reporting) {
+            stalls.progressed();
+        }
     }
 
     @Override

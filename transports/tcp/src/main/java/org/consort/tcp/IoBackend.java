@@ -28,7 +28,7 @@ enum IoBackend {
     /** Available everywhere. */
     NIO;
 
-    private static final int UNACKNOWLEDGED_MILLIS = 2_000;
+    private static final int UNACKNOWLEDGED_MILLIS = 20_000;
 
     /**
      * The backend that is actually used: never {@link #AUTO}.
@@ -70,15 +70,17 @@ enum IoBackend {
     }
 
     /**
-     * Options by which an unreachable machine is noticed: after two seconds if there is data for it, else after about 20. Without them, TCP sends data
-     * again after ever longer pauses, so that a link stays silent for seconds or minutes after the network is back. With NIO the system's defaults apply.
+     * Options by which a connection to an unreachable machine ends after about 20 seconds, even if it is idle. With NIO
+     * the system's defaults apply. A dialled connection has no limit on unacknowledged data, because Linux applies that
+     * limit to the full receive window of a paused peer too. The link's own probes tell the two cases apart.
      */
-    Map<ChannelOption<Integer>, Integer> timeouts() {
+    Map<ChannelOption<Integer>, Integer> timeouts(boolean isAccepted) {
         return this == EPOLL
                 ? Map.of(
-                        EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS,
+                        EpollChannelOption.TCP_USER_TIMEOUT, isAccepted ? UNACKNOWLEDGED_MILLIS : 0,
                         EpollChannelOption.TCP_KEEPIDLE, 15,
-                        EpollChannelOption.TCP_KEEPINTVL, 5)
+                        EpollChannelOption.TCP_KEEPINTVL, 2,
+                        EpollChannelOption.TCP_KEEPCNT, 3)
                 : Map.of();
     }
 

@@ -179,7 +179,7 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            disconnected();
+            disconnected(hasRead || channel.pipeline().get(SslHandler.class) != null);
         }
 
         @Override

@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.links.InboundLink;
 import org.consort.links.NetworkErrors;
+import org.consort.links.ProgressReporter;
 import org.consort.spi.transport.LinkAuthenticator;
 
 /** A link from another member that is up: frames come in, and single control words go back. */
@@ -24,12 +25,14 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
     private final Owner owner;
     private final Optional<LinkAuthenticator.Accepted> exchange;
     private final boolean overTls;
+    private final ProgressReporter progress;
     private String why = "closed by the peer";
     private boolean goodbyeHeard;
     private boolean leaving;
     private boolean gone;
     private boolean refused;
     private long reads;
+    private long reportedReads;
 
     TcpInboundLink(MemberId from, AcceptedConnection accepted, int frameLimitBytes, Owner owner) {
         this.from = from;
@@ -40,6 +43,9 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         this.owner = owner;
         this.exchange = accepted.exchange();
         this.overTls = channel.pipeline().get(SslHandler.class) != null;
+        this.progress = new ProgressReporter(new NettyLinkEventLoop(channel.eventLoop()), this::reportProgress);
+        // A report to a process that has died fails. Its last frames must still be read.
+        channel.config().setAutoClose(false);
         transportContext.counters().linksIn.increment();
         buffer.open(overTls);
     }
@@ -75,6 +81,13 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         leaving = true;
         channel.closeFuture().addListener(closed -> whenGone.run());
         channel.writeAndFlush(word(WireFormat.GOODBYE));
+    }
+
+    /** Reports must not pile up if the peer never reads them. */
+    private void reportProgress() {
+        if (!leaving && !goodbyeHeard && channel.isActive() && channel.isWritable()) {
+            channel.writeAndFlush(word(WireFormat.PROGRESS));
+        }
     }
 
     private static ByteBuf word(int word) {
@@ -158,6 +171,10 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         // With TLS, data may have been received that is no complete record yet.
         reads += overTls ? 1 : 0;
         owner.burstEnd();
+        if (reportedReads != reads) {
+            reportedReads = reads;
+            progress.received();
+        }
     }
 
     @Override
@@ -167,9 +184,9 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         }
         gone = true;
         transportContext.counters().linksIn.decrement();
-        if (buffer.available() > 0 && !leaving && why.startsWith("closed")) {
+        if (buffer.available() > 0 && !leaving && !refused && !goodbyeHeard) {
             transportContext.counters().truncatedFrames.increment();
-            why = "closed by the peer within a frame";
+            why += " within a frame";
         }
         buffer.close();
         if (!leaving) {

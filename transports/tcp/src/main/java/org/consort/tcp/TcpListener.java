@@ -36,7 +36,7 @@ final class TcpListener {
         this.context = context;
         Endpoint bind = context.settings().links().bind();
         ServerBootstrap bootstrap = new ServerBootstrap();
-        context.settings().io().timeouts().forEach(bootstrap::childOption);
+        context.settings().io().timeouts(true).forEach(bootstrap::childOption);
         ChannelFuture binding = bootstrap
                 .group(loop)
                 .channel(context.settings().io().serverChannel())

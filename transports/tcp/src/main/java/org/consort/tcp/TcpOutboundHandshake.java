@@ -5,10 +5,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -48,7 +46,7 @@ final class TcpOutboundHandshake extends OutboundHandshake {
     @Override
     protected void connect(InetSocketAddress to) {
         Bootstrap bootstrap = new Bootstrap();
-        transportContext.settings().io().timeouts().forEach(bootstrap::option);
+        transportContext.settings().io().timeouts(false).forEach(bootstrap::option);
         ChannelFuture connecting = bootstrap
                 .group(loop)
                 .channel(transportContext.settings().io().clientChannel())
@@ -60,10 +58,7 @@ final class TcpOutboundHandshake extends OutboundHandshake {
                 .option(
                         ChannelOption.CONNECT_TIMEOUT_MILLIS,
                         Math.min(CONNECT_MILLIS, transportContext.handshakeMillis()))
-                .handler(
-                        transportContext.tls().isPresent()
-                                ? overTls(transportContext.tls().get())
-                                : events)
+                .handler(events)
                 .connect(to);
         channel = connecting.channel();
         connecting.addListener(connected -> {
@@ -82,15 +77,6 @@ final class TcpOutboundHandshake extends OutboundHandshake {
                     NetworkErrors.refused(failure) ? ConnectFailure.NOBODY : ConnectFailure.SILENT,
                     NetworkErrors.describe(failure));
         }
-    }
-
-    private ChannelHandler overTls(Tls tls) {
-        return new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel made) {
-                made.pipeline().addLast(tls.dialling(made), events);
-            }
-        };
     }
 
     private Channel channel() {
@@ -147,10 +133,12 @@ final class TcpOutboundHandshake extends OutboundHandshake {
             Channel dialled = context.channel();
             // Netty may call this before it has returned the channel.
             channel = dialled;
-            if (isDone()) {
+            if (isDone() || !established(dialled.localAddress(), dialled.remoteAddress())) {
                 dialled.close();
-            } else if (!failsIfSelfConnected(dialled.localAddress(), dialled.remoteAddress())
-                    && transportContext.tls().isEmpty()) {
+            } else if (transportContext.tls().isPresent()) {
+                // Only now, so that a probe costs neither end a TLS handshake.
+                dialled.pipeline().addFirst(transportContext.tls().get().dialling(dialled));
+            } else {
                 sendRequest(dialled.localAddress(), Integer.MAX_VALUE);
             }
         }

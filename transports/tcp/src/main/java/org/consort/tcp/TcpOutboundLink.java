@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import java.util.Optional;
 import org.consort.links.NetworkErrors;
@@ -146,6 +147,16 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     }
 
     @Override
+    public void abort(String reason) {
+        why = reason;
+        if (channel.isActive()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            // Past the handler for TLS, which would wait until its close_notify is sent.
+            channel.pipeline().firstContext().close();
+        }
+    }
+
+    @Override
     public void sayGoodbye(Runnable whenGone) {
         leaving = true;
         channel.closeFuture().addListener(closed -> whenGone.run());
@@ -168,7 +179,9 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     }
 
     private void hear(int word) {
-        if (word == WireFormat.GOODBYE) {
+        if (word == WireFormat.PROGRESS) {
+            owner.progressed(this);
+        } else if (word == WireFormat.GOODBYE) {
             boolean told = leaving;
             leaving = true;
             buffer.put(WireFormat.GOODBYE_ACK);

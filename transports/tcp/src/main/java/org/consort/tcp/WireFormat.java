@@ -14,5 +14,8 @@ final class WireFormat {
     /** Acknowledges {@link #GOODBYE}. The end that sends it closes the connection. */
     static final int GOODBYE_ACK = 0x80000002;
 
+    /** To the dialling end: more data was received. */
+    static final int PROGRESS = 0x80000003;
+
     private WireFormat() {}
 }

@@ -124,12 +124,16 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         close();
     }
 
-    /** The other end has closed the connection. */
-    public final void disconnected() {
-        if (!done) {
-            done = true;
+    /**
+     * The other end has closed the connection.
+     *
+     * @param hasSent false if it sent nothing at all: then it was a probe, which is no error
+     */
+    public final void disconnected(boolean hasSent) {
+        if (!done && hasSent) {
             context.counters().badHandshakes.increment();
         }
+        done = true;
     }
 
     /** Ends the handshake, because the other end can't be authenticated. Counts and logs this, but sends nothing. */

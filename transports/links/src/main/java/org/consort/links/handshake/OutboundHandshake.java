@@ -38,6 +38,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     private final Outcome outcome;
     private byte[] requestAsSent = new byte[0];
     private LinkEventLoop.@Nullable ScheduledTask timer;
+    private @Nullable InetSocketAddress known;
     private boolean isPadded;
     private boolean done;
 
@@ -54,7 +55,7 @@ public abstract class OutboundHandshake implements DialAttempt {
 
     // ---- what the transport does
 
-    /** Starts to connect. The transport calls {@link #sendRequest} when it can send, or {@link #fail}. */
+    /** Starts to connect. The transport calls {@link #established} and then {@link #sendRequest}, or {@link #fail}. */
     protected abstract void connect(InetSocketAddress to);
 
     /** Sends a message. */
@@ -81,9 +82,19 @@ public abstract class OutboundHandshake implements DialAttempt {
     // ---- the steps
 
     @Override
+    public final DialAttempt at(InetSocketAddress resolved) {
+        known = resolved;
+        return this;
+    }
+
+    @Override
     public final void start() {
         context.counters().dials.increment();
         timer = loop.schedule(this::timedOut, TimeUnit.MILLISECONDS.toNanos(context.handshakeMillis()));
+        if (known != null) {
+            resolved(known);
+            return;
+        }
         Optional<Endpoint> endpoint = Endpoint.parse(address).filter(e -> e.port() > 0);
         if (endpoint.isEmpty()) {
             fail(
@@ -100,20 +111,24 @@ public abstract class OutboundHandshake implements DialAttempt {
 
     private void resolved(InetSocketAddress to) {
         if (!done) {
+            outcome.connecting(to);
             connect(to);
         }
     }
 
     /**
-     * Fails the attempt if the socket is connected to itself, and returns true then. TCP allows that if the local port happens to be the dialled one,
+     * Must be called when the socket is connected, before anything is sent. Returns false if the attempt ends here.
+     *
+     * <p>It fails if the socket is connected to itself. TCP allows that if the local port happens to be the dialled one,
      * which is possible only when nobody listens.
      */
-    protected final boolean failsIfSelfConnected(SocketAddress local, SocketAddress remote) {
-        boolean isSelf = local.equals(remote);
-        if (isSelf) {
+    protected final boolean established(SocketAddress local, SocketAddress remote) {
+        if (local.equals(remote)) {
             fail(ConnectFailure.NOBODY, "nothing is listening there");
+        } else if (!done) {
+            outcome.connected();
         }
-        return isSelf;
+        return !done;
     }
 
     /**

@@ -1,0 +1,143 @@
+package org.consort.links;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.consort.MemberId;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a link has to be replaced after a network failure. TCP doubles the pause between retransmissions, so an
+ * old connection can stay silent for as long again as the failure lasted.
+ *
+ * <p>A link is stalled if data was sent and the peer reports no progress. The detector then sends probes: connections
+ * that are closed as soon as they are established. The peer's kernel answers them even if its process is paused, and a
+ * slow network answers them late but in order. In both cases the link stays. It is given up only if probes are lost.
+ *
+ * <p>Time is counted in probes, so a pause of this process does not count against the peer.
+ */
+final class StallDetector {
+
+    static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Probes wait in the backlog of a paused peer's port, and must not fill it. */
+    static final long PAUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Congestion loses single probes. After a shorter failure, TCP itself retransmits soon enough. */
+    static final int LOST_LIMIT = 3;
+
+    static final int PROBE_LIMIT = 20;
+
+    private final LinkEventLoop loop;
+    private final Function<DialAttempt.Outcome, DialAttempt> probe;
+    private final Consumer<String> giveUp;
+    private final Runnable tick = this::tick;
+
+    /** The probes since the link stalled or a probe was answered, the oldest first. */
+    private final List<DialAttempt> probes = new ArrayList<>();
+
+    private LinkEventLoop.@Nullable ScheduledTask timer;
+
+    /** How many probes had been sent when the peer first reported progress; 0 if it has not. */
+    private int progressAt;
+
+    /**
+     * Creates a detector.
+     *
+     * @param probe creates an attempt to the link's address, which is not started yet
+     * @param giveUp breaks the link for this reason
+     */
+    StallDetector(LinkEventLoop loop, Function<DialAttempt.Outcome, DialAttempt> probe, Consumer<String> giveUp) {
+        this.loop = loop;
+        this.probe = probe;
+        this.giveUp = giveUp;
+    }
+
+    /** Data was sent on the link. */
+    void sent() {
+        if (timer == null) {
+            timer = loop.schedule(tick, STALL_NANOS);
+        }
+    }
+
+    /**
+     * The peer has reported progress. After a network failure, the first report may be an old one that was retransmitted,
+     * so it takes a second one to end the stall.
+     */
+    void progressed() {
+        if (probes.size() < LOST_LIMIT || (progressAt > 0 && progressAt < probes.size())) {
+            reset();
+        } else {
+            progressAt = probes.size();
+        }
+    }
+
+    /** Forgets what was sent, and cancels all probes. */
+    void reset() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+        probes.forEach(DialAttempt::cancel);
+        probes.clear();
+        progressAt = 0;
+    }
+
+    private void tick() {
+        if (probes.size() == PROBE_LIMIT) {
+            boolean isSilent = progressAt == 0;
+            reset();
+            if (isSilent) {
+                giveUp.accept("the peer's machine has not answered for "
+                        + TimeUnit.NANOSECONDS.toMillis(PROBE_LIMIT * PROBE_NANOS) + " ms");
+            }
+            return;
+        }
+        timer = loop.schedule(tick, PROBE_NANOS);
+        DialAttempt attempt = probe.apply(new Probe(probes.size()));
+        probes.add(attempt);
+        attempt.start();
+    }
+
+    private void answered(int lost) {
+        boolean isWaiting = progressAt == 0;
+        reset();
+        if (lost >= LOST_LIMIT) {
+            giveUp.accept("the network has failed and is back; a new connection resumes sooner");
+        } else if (isWaiting) {
+            timer = loop.schedule(tick, PAUSED_NANOS);
+        }
+    }
+
+    private final class Probe implements DialAttempt.Outcome {
+        private final int earlier;
+
+        Probe(int earlier) {
+            this.earlier = earlier;
+        }
+
+        @Override
+        public void connected() {
+            answered(earlier);
+        }
+
+        @Override
+        public void met(DialAttempt.DialedConnection connection, MemberId who) {
+            throw new IllegalStateException("a probe is cancelled before its handshake");
+        }
+
+        /** A refusal shows only that the network works. What it means for the member is for a real attempt to find out. */
+        @Override
+        public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
+            if (refusal == ConnectFailure.NOBODY) {
+                answered(earlier);
+            }
+        }
+    }
+}

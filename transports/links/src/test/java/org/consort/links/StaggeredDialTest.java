@@ -1,0 +1,92 @@
+package org.consort.links;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consort.MemberId;
+import org.consort.spi.transport.ChannelHandler.ConnectFailure;
+import org.junit.jupiter.api.Test;
+
+/** Parallel attempts to connect. */
+class StaggeredDialTest implements DialAttempt.Outcome {
+
+    private final FakeNetwork network = new FakeNetwork();
+    private final List<String> events = new ArrayList<>();
+    private final StaggeredDial dial = new StaggeredDial(network, network::dial, this);
+
+    @Override
+    public void connected() {
+        events.add("connected");
+    }
+
+    @Override
+    public void met(DialAttempt.DialedConnection connection, MemberId who) {
+        events.add("met");
+    }
+
+    @Override
+    public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
+        events.add(refusal.name());
+    }
+
+    @Test
+    void a_peer_that_accepts_and_does_not_answer_gets_one_connection() {
+        dial.start();
+        network.run(10_000);
+
+        assertEquals(1, network.attempts.size());
+        assertEquals(List.of("connected"), events);
+    }
+
+    @Test
+    void it_connects_within_200_ms_after_the_network_is_back() {
+        network.isCut = true;
+        dial.start();
+        network.run(401);
+        network.isCut = false;
+        network.run(200);
+
+        assertEquals(List.of("connected"), events);
+        assertEquals(List.of(network.attempts.get(3)), network.open());
+    }
+
+    @Test
+    void on_a_slow_network_the_first_attempt_continues_alone() {
+        network.roundTripMillis = 700;
+        dial.start();
+        network.run(10_000);
+
+        assertEquals(List.of("connected"), events);
+        assertEquals(List.of(network.attempts.get(0)), network.open());
+    }
+
+    @Test
+    void attempts_are_bounded_and_a_timeout_ends_them_all_as_silence() {
+        network.isCut = true;
+        dial.start();
+        network.run(60_000);
+        assertEquals(StaggeredDial.ATTEMPT_LIMIT, network.open().size());
+
+        FakeNetwork.Attempt first = network.attempts.get(0);
+        first.cancel();
+        first.outcome.failed(ConnectFailure.SILENT, Optional.empty(), "timed out");
+
+        assertEquals(List.of("SILENT"), events);
+        assertEquals(List.of(), network.open());
+    }
+
+    @Test
+    void cancelling_leaves_nothing_open() {
+        network.isCut = true;
+        dial.start();
+        network.run(450);
+        dial.cancel();
+        network.run(10_000);
+
+        assertEquals(3, network.attempts.size());
+        assertEquals(List.of(), network.open());
+        assertEquals(List.of(), events);
+    }
+}

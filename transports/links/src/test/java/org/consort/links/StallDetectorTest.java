@@ -1,0 +1,127 @@
+package org.consort.links;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a link is given up, and when it stays. */
+class StallDetectorTest {
+
+    private final FakeNetwork network = new FakeNetwork();
+    private final List<String> givenUp = new ArrayList<>();
+    private final StallDetector detector = new StallDetector(network, network::dial, givenUp::add);
+
+    private void cutFor(long millis) {
+        network.isCut = true;
+        detector.sent();
+        network.run(millis);
+        network.isCut = false;
+    }
+
+    @Test
+    void a_link_that_makes_progress_is_not_probed() {
+        for (int i = 0; i < 50; i++) {
+            detector.sent();
+            network.run(200);
+            detector.progressed();
+        }
+        network.run(60_000);
+
+        assertEquals(List.of(), network.attempts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {500, 1200, 2100})
+    void a_link_is_replaced_as_soon_as_the_network_is_back(int millis) {
+        cutFor(millis);
+        assertEquals(List.of(), givenUp);
+        network.run(101);
+
+        assertEquals(1, givenUp.size());
+        assertEquals(List.of(), network.open());
+    }
+
+    @Test
+    void a_link_breaks_if_the_network_stays_away() {
+        cutFor(60_000);
+
+        assertEquals(List.of("the peer's machine has not answered for 2000 ms"), givenUp);
+        assertEquals(StallDetector.PROBE_LIMIT, network.attempts.size());
+        assertEquals(List.of(), network.open());
+    }
+
+    @Test
+    void a_link_survives_the_loss_of_two_probes() {
+        cutFor(400);
+        network.run(60_000);
+
+        assertEquals(List.of(), givenUp);
+    }
+
+    @Test
+    void a_paused_peer_keeps_its_link_and_is_probed_once_a_second() {
+        detector.sent();
+        network.run(60_000);
+
+        assertEquals(List.of(), givenUp);
+        assertEquals(60, network.attempts.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 900})
+    void a_slow_network_keeps_its_link(int roundTripMillis) {
+        network.roundTripMillis = roundTripMillis;
+        detector.sent();
+        network.run(60_000);
+
+        assertEquals(List.of(), givenUp);
+    }
+
+    @Test
+    void a_pause_of_this_process_does_not_count_against_the_peer() {
+        cutFor(260);
+        network.skip(10_000);
+        network.run(5_000);
+
+        assertEquals(List.of(), givenUp);
+    }
+
+    @Test
+    void one_old_report_does_not_save_a_link_that_is_still_stuck() {
+        cutFor(1500);
+        detector.progressed();
+        network.run(101);
+
+        assertEquals(1, givenUp.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void a_link_that_makes_progress_stays_even_if_no_probe_gets_through(int reports) {
+        network.isCut = true;
+        detector.sent();
+        for (int i = 0; i < reports; i++) {
+            network.run(700);
+            detector.progressed();
+        }
+        network.run(60_000);
+
+        assertEquals(List.of(), givenUp);
+        assertEquals(List.of(), network.open());
+    }
+
+    @Test
+    void a_refused_probe_alone_breaks_no_link() {
+        network.refuses = true;
+        detector.sent();
+        network.run(10_000);
+
+        assertEquals(List.of(), givenUp);
+        assertTrue(network.attempts.size() <= 10, "probes: " + network.attempts.size());
+    }
+}
