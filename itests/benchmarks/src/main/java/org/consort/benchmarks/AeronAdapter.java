@@ -131,7 +131,7 @@ final class AeronAdapter implements ProductAdapter {
 
     private AeronCluster connect(MemberLocation location) {
         String endpoints = IntStream.range(0, location.members())
-                .mapToObj(member -> member + "=127.0.0.1:" + location.port(member, 0))
+                .mapToObj(member -> member + "=" + location.address(member, 0))
                 .collect(Collectors.joining(","));
         CompletableFuture<AeronCluster> connected = new CompletableFuture<>();
         Await.until(TO_CONNECT, "a leader to connect to", () -> {

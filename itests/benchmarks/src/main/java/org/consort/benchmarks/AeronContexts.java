@@ -24,16 +24,17 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 /** How the parts of one Aeron Cluster member are set up, so that they fit on few cores and find each other. */
 final class AeronContexts {
 
-    private static final String ANY_PORT = "aeron:udp?endpoint=127.0.0.1:0";
     private static final int SOCKET_BUFFER = 2 << 20;
     private static final int CLUSTER_PORTS = 5;
 
     private final MemberLocation location;
     private final String driverFolder;
+    private final String anyPort;
     private final ErrorHandler errors = error -> System.err.println("aeron: " + error);
 
     AeronContexts(MemberLocation location) {
         this.location = location;
+        this.anyPort = "aeron:udp?endpoint=" + location.host() + ":0";
         this.driverFolder = location.folder().resolve("driver").toString();
     }
 
@@ -60,10 +61,10 @@ final class AeronContexts {
                 .aeronDirectoryName(driverFolder)
                 .archiveDir(folder("archive"))
                 .deleteArchiveOnStart(true)
-                .controlChannel("aeron:udp?endpoint=127.0.0.1:" + location.port(4))
+                .controlChannel("aeron:udp?endpoint=" + location.address(location.index(), 4))
                 .localControlChannel("aeron:ipc?term-length=64k")
                 .recordingEventsEnabled(false)
-                .replicationChannel(ANY_PORT)
+                .replicationChannel(anyPort)
                 .threadingMode(ArchiveThreadingMode.SHARED)
                 .idleStrategySupplier(this::idle)
                 .fileSyncLevel(sync)
@@ -82,8 +83,8 @@ final class AeronContexts {
                 .deleteDirOnStart(true)
                 .ingressChannel("aeron:udp?term-length=4m")
                 .logChannel("aeron:udp?term-length=" + location.options().text("term", "16m")
-                        + "|control-mode=manual|control=127.0.0.1:" + location.port(CLUSTER_PORTS))
-                .replicationChannel(ANY_PORT)
+                        + "|control-mode=manual|control=" + location.address(location.index(), CLUSTER_PORTS))
+                .replicationChannel(anyPort)
                 .isIpcIngressAllowed(true)
                 .archiveContext(archiveClient())
                 .idleStrategySupplier(this::idle)
@@ -106,7 +107,7 @@ final class AeronContexts {
                 .aeronDirectoryName(driverFolder)
                 .ingressChannel("aeron:udp?term-length=4m")
                 .ingressEndpoints(endpoints)
-                .egressChannel(ANY_PORT)
+                .egressChannel(anyPort)
                 .egressListener((session, timestamp, buffer, offset, length, header) -> {})
                 .errorHandler(errors)
                 .newLeaderTimeoutNs(TimeUnit.SECONDS.toNanos(20));
@@ -131,7 +132,7 @@ final class AeronContexts {
     private String member(int index) {
         return index
                 + IntStream.range(0, CLUSTER_PORTS)
-                        .mapToObj(slot -> ",127.0.0.1:" + location.port(index, slot))
+                        .mapToObj(slot -> "," + location.address(index, slot))
                         .collect(Collectors.joining());
     }
 

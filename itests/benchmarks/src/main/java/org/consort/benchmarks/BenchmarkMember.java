@@ -49,8 +49,11 @@ final class BenchmarkMember {
             Path folder = Files.createDirectories(Path.of(words.get(2)));
             int index = Integer.parseInt(words.get(0));
             int basePort = Integer.parseInt(words.get(1));
-            MemberLocation location = new MemberLocation(index, plan.members(), basePort, folder, plan.options());
-            if (plan.work().isOnMap()) {
+            MemberLocation location = new MemberLocation(
+                    index, plan.members(), basePort, folder, plan.options(), plan.work() == Work.CUT);
+            if (plan.work().isSilence()) {
+                new SilenceMember(plan, location, out).obey();
+            } else if (plan.work().isOnMap()) {
                 new MapBenchmarkMember(plan, location, out).obey();
             } else {
                 new BenchmarkMember(plan, location, out).obey();

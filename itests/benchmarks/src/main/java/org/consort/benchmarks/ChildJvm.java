@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A JVM that was started for a run. It takes commands line by line, and answers line by line. */
 final class ChildJvm {
@@ -35,13 +37,23 @@ final class ChildJvm {
      * @param errors where its standard error goes
      */
     static ChildJvm start(Class<?> main, List<String> flags, List<String> arguments, File errors) throws IOException {
+        return start(command(main, flags, arguments), errors);
+    }
+
+    /** Starts a command that becomes a JVM. */
+    static ChildJvm start(List<String> command, File errors) throws IOException {
+        return new ChildJvm(new ProcessBuilder(command).redirectError(errors).start());
+    }
+
+    /** The command line of a JVM with this JVM's executable and class path. */
+    static List<String> command(Class<?> main, List<String> flags, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(flags);
         command.addAll(commonFlags());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(arguments);
-        return new ChildJvm(new ProcessBuilder(command).redirectError(errors).start());
+        return command;
     }
 
     void tell(String order) {
@@ -78,7 +90,7 @@ final class ChildJvm {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Freezes it for so long, as happens when a machine is migrated or swaps: by signals, which only Unix has. */
+    /** Freezes it and its child processes for so long, as happens when a machine is migrated or swaps: by signals, which only Unix has. */
     void freeze(Duration time) throws IOException, InterruptedException {
         signal("-STOP");
         Await.moment(System.nanoTime() + time.toNanos());
@@ -86,8 +98,11 @@ final class ChildJvm {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
+        String pids = Stream.concat(Stream.of(handle()), process.descendants())
+                .map(each -> String.valueOf(each.pid()))
+                .collect(Collectors.joining(" "));
         // The shell's own: not every machine has a program of that name.
-        Process kill = new ProcessBuilder("sh", "-c", "kill " + name + " " + process.pid()).start();
+        Process kill = new ProcessBuilder("sh", "-c", "kill " + name + " " + pids).start();
         if (kill.waitFor() != 0) {
             throw new IOException("kill " + name + " did not work");
         }

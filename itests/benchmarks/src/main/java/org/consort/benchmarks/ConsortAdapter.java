@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.Member;
 import org.consort.Node;
 import org.consort.Outcome;
 import org.consort.View;
@@ -27,17 +30,21 @@ import org.consort.spi.model.StateMachineContext;
 /** Consort over TCP, level atomic. Deliveries are taken where the log is applied, on the group's thread. */
 final class ConsortAdapter implements ProductAdapter {
 
+    static final Set<String> OPTIONS = Set.of("policy", "found", "transport", "security", "state", "mib");
+
     private static final Duration TO_GATHER = Duration.ofSeconds(45);
 
     private final Node node;
     private final Group group;
     private final Tap tap;
+    private final Options options;
     /** Wraps the array that is submitted again and again, by one thread. */
     private ByteBuffer submitted = ByteBuffer.allocate(0);
 
     private ConsortAdapter(MemberLocation location, String protocol, Sink sink)
             throws ExecutionException, InterruptedException, IOException {
         node = Node.start(ConsortSettings.node(location));
+        options = location.options();
         tap = new Tap(sink);
         group = node.join(ConsortSettings.group(location, protocol), tap);
         group.joined().get();
@@ -64,6 +71,18 @@ final class ConsortAdapter implements ProductAdapter {
     @Override
     public boolean isLeader() {
         return ConsortSettings.isLeader(group);
+    }
+
+    @Override
+    public boolean isYoungest() {
+        List<Member> members = group.view().members();
+        return members.get(members.size() - 1).id().equals(group.self());
+    }
+
+    @Override
+    public Optional<LargeState> largeState() {
+        int mebibytes = Math.toIntExact(options.number("mib", 1024));
+        return Optional.ofNullable(options.words().get("state")).map(kind -> LargeState.of(kind, group, mebibytes));
     }
 
     @Override

@@ -26,8 +26,9 @@ final class ConsortSettings {
 
     static NodeSettings node(MemberLocation location) {
         String transport = transport(location);
-        NodeSettings settings =
-                NodeSettings.named("m" + location.index()).with(transport, "port", String.valueOf(location.port(0)));
+        NodeSettings settings = NodeSettings.named("m" + location.index())
+                .with(transport, "bind", location.host())
+                .with(transport, "port", String.valueOf(location.port(0)));
         for (Map.Entry<String, String> word : location.options().words().entrySet()) {
             if (word.getKey().startsWith(transport + ".")) {
                 settings = settings.with(transport, word.getKey().substring(transport.length() + 1), word.getValue());
@@ -38,13 +39,16 @@ final class ConsortSettings {
 
     static GroupSettings group(MemberLocation location, String protocol) throws IOException {
         String[] seeds = IntStream.range(0, location.members())
-                .mapToObj(member -> "127.0.0.1:" + location.port(member, 0))
+                .mapToObj(member -> location.address(member, 0))
                 .toArray(String[]::new);
         GroupSettings settings = GroupSettings.named("bench").protocol(protocol).seeds(seeds);
         String security = location.options().text("security", "none");
         settings = settings.transport(transport(location)).with("security", security);
         if (!security.equals("none")) {
             settings = settings.with("security.secrets", secrets(location).toString());
+        }
+        if (location.isolated()) {
+            settings = settings.with("security.unprotected", "true");
         }
         if (location.fastDetection()) {
             settings = settings.with("suspicion.timeout.ms", "1000");

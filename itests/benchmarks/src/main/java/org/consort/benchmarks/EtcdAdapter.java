@@ -46,9 +46,9 @@ final class EtcdAdapter implements ProductAdapter {
 
     private static List<String> command(MemberLocation location) {
         String clients = "http://127.0.0.1:" + location.port(CLIENTS);
-        String others = "http://127.0.0.1:" + location.port(SERVERS);
+        String others = "http://" + location.address(location.index(), SERVERS);
         String cluster = IntStream.range(0, location.members())
-                .mapToObj(i -> "m" + i + "=http://127.0.0.1:" + location.port(i, SERVERS))
+                .mapToObj(i -> "m" + i + "=http://" + location.address(i, SERVERS))
                 .collect(Collectors.joining(","));
         return List.of(
                 // A member is killed without notice, and its server must not outlive it.

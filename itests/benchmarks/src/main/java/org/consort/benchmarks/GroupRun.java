@@ -31,6 +31,9 @@ final class GroupRun {
         folders.create();
         ballast.fill();
         try (MemberProcesses members = MemberProcesses.start(plan, folders)) {
+            if (plan.work().isSilence()) {
+                return head().addAll(new SilenceWork(plan, members).run());
+            }
             int leader = members.ask("LEADER").indexOf("true");
             long start = System.nanoTime() + HEADSTART_NANOS;
             int sender = plan.work().hasOneSender() ? soleSender(leader) : NOBODY;
@@ -62,7 +65,7 @@ final class GroupRun {
                 .add("size", plan.size())
                 .add("n", plan.members());
         plan.options().words().forEach(line::add);
-        return plan.work() == Work.FAIL ? line : line.add("window", plan.window());
+        return plan.work() == Work.FAIL || plan.work().isSilence() ? line : line.add("window", plan.window());
     }
 
     private int soleSender(int leader) {

@@ -24,7 +24,7 @@ final class JGroupsStack {
 
     static String transport(MemberLocation location) {
         return """
-                <TCP bind_addr="127.0.0.1" bind_port="%d" diag.enabled="false"
+                <TCP bind_addr="%s" bind_port="%d" diag.enabled="false"
                      recv_buf_size="0" send_buf_size="0" sock_conn_timeout="300ms" tcp_nodelay="%s"
                      buffered_input_stream_size="65536" buffered_output_stream_size="65536"
                      bundler_type="%s" bundler.max_size="64K" bundler.capacity="16k" message_processing_policy="max"
@@ -33,6 +33,7 @@ final class JGroupsStack {
                 <TCPPING async_discovery="true" initial_hosts="%s" port_range="0"/>
                 <MERGE3 min_interval="10s" max_interval="30s"/>
                 """.formatted(
+                        location.host(),
                         location.port(0),
                         location.options().text("nodelay", "true"),
                         location.options().text("bundler", "pd"),
@@ -57,7 +58,7 @@ final class JGroupsStack {
 
     private static String hosts(MemberLocation location) {
         return IntStream.range(0, location.members())
-                .mapToObj(member -> "127.0.0.1[" + location.port(member, 0) + "]")
+                .mapToObj(member -> location.host(member) + "[" + location.port(member, 0) + "]")
                 .collect(Collectors.joining(","));
     }
 }

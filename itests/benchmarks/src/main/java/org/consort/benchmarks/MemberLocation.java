@@ -13,11 +13,27 @@ import java.time.Duration;
  * @param basePort the first port of all that the run may use
  * @param folder empty at start, this member's own; its siblings have the same parent
  * @param options words of the command line
+ * @param isolated whether each member has its own {@link Namespaces network namespace}
  */
-record MemberLocation(int index, int members, int basePort, Path folder, Options options) {
+record MemberLocation(int index, int members, int basePort, Path folder, Options options, boolean isolated) {
 
     /** Ports that each member has. */
     static final int PORTS = 10;
+
+    /** The IP address of a member. */
+    String host(int member) {
+        return isolated ? Namespaces.host(member) : "127.0.0.1";
+    }
+
+    /** The IP address of this member. */
+    String host() {
+        return host(index);
+    }
+
+    /** The {@code host:port} of a member for one of ten purposes. */
+    String address(int member, int slot) {
+        return host(member) + ":" + port(member, slot);
+    }
 
     /** The port of a member for one of ten purposes. */
     int port(int member, int slot) {

@@ -20,6 +20,7 @@ final class MemberProcesses implements AutoCloseable {
     private static final Duration TO_ANSWER = Duration.ofSeconds(8);
 
     private final RunFolders folders;
+    private final Namespaces network = new Namespaces();
     private final List<ChildJvm> members = new ArrayList<>();
     private final List<Path> safepoints = new ArrayList<>();
 
@@ -32,6 +33,9 @@ final class MemberProcesses implements AutoCloseable {
         MemberProcesses processes = new MemberProcesses(folders);
         try {
             folders.create();
+            if (plan.work() == Work.CUT) {
+                processes.network.create(plan.members());
+            }
             int basePort = RunFolders.freePorts(plan.members());
             for (int i = 0; i < plan.members(); i++) {
                 processes.members.add(processes.member(plan, i, basePort));
@@ -56,10 +60,9 @@ final class MemberProcesses implements AutoCloseable {
         List<String> flags = plan.jvmFlags();
         flags.add("-Dconsort.data=" + folder);
         flags.add(Safepoints.flag(stops));
+        List<String> command = ChildJvm.command(BenchmarkMember.class, flags, arguments);
         return ChildJvm.start(
-                BenchmarkMember.class,
-                flags,
-                arguments,
+                plan.work() == Work.CUT ? network.inside(index, command) : command,
                 folders.logs().resolve(name + ".err").toFile());
     }
 
@@ -107,6 +110,16 @@ final class MemberProcesses implements AutoCloseable {
         members.remove(member).kill();
     }
 
+    /** Stops one for so long, with SIGSTOP. */
+    void freeze(int member, Duration time) throws IOException, InterruptedException {
+        members.get(member).freeze(time);
+    }
+
+    /** The network of a run of {@link Work#CUT}. */
+    Namespaces network() {
+        return network;
+    }
+
     /** How long members' JVMs were stopped between two moments; of live members only. */
     ResultLine stopped(long fromNanos, long untilNanos) throws IOException {
         return Safepoints.between(safepoints, fromNanos, untilNanos);
@@ -124,6 +137,7 @@ final class MemberProcesses implements AutoCloseable {
     @Override
     public void close() {
         members.forEach(ChildJvm::kill);
+        network.close();
         folders.remove();
     }
 }

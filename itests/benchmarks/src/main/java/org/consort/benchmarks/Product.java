@@ -7,9 +7,8 @@ import java.util.stream.Collectors;
 
 /** The products that can be measured. */
 enum Product {
-    CONSORT("consort", ConsortAdapter.over("ring"), true, Set.of("policy", "found", "transport", "security")),
-    CONSORT_QUORUM(
-            "consort-quorum", ConsortAdapter.over("quorum"), true, Set.of("policy", "found", "transport", "security")),
+    CONSORT("consort", ConsortAdapter.over("ring"), true, ConsortAdapter.OPTIONS),
+    CONSORT_QUORUM("consort-quorum", ConsortAdapter.over("quorum"), true, ConsortAdapter.OPTIONS),
     /** What applications call, and their callbacks' thread. */
     CONSORT_API(
             "consort-api",

@@ -15,6 +15,16 @@ interface ProductAdapter extends AutoCloseable {
     /** Whether this member is the coordinator, sequencer or leader now: the one that is killed by the work {@code fail}. */
     boolean isLeader();
 
+    /** Whether this member is the one that joined last. False at all members if the product does not tell. */
+    default boolean isYoungest() {
+        return false;
+    }
+
+    /** The large state that the options ask for, if they do. */
+    default Optional<LargeState> largeState() {
+        return Optional.empty();
+    }
+
     /** True if submit does not keep the array: the driver then uses one array again and again. */
     default boolean copiesOnSubmit() {
         return false;

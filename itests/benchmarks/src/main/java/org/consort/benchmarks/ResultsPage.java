@@ -63,6 +63,16 @@ final class ResultsPage {
               gain more than the others.
             """;
 
+    private static final String SILENCE_TABLE = """
+
+
+            The fault lasts `time` ms. A longer wait means that the product did not resume until the fault was over. Rows
+            that name another victim or one direction are [variants](benchmarks.md#silent-members).
+
+            | | median | min … max | victim serves again after, ms | most acknowledged writes lost | runs | options |
+            |---|---|---|---|---|---|---|
+            """;
+
     private static final String MEMBERS = "3";
 
     /** What no product can do better than. */
@@ -92,9 +102,14 @@ final class ResultsPage {
         /** At a rate. */
         PACED,
         /** Another number of members. */
-        SCALED;
+        SCALED,
+        /** A member falls silent, in a group of any size. */
+        SILENCE;
 
         static Kind of(ResultLine run) {
+            if (List.of("pause", "cut").contains(run.text("work"))) {
+                return SILENCE;
+            }
             if (run.text("disk").equals("yes")) {
                 return DURABLE;
             }
@@ -110,6 +125,10 @@ final class ResultsPage {
                 case PLAIN, DURABLE -> "";
                 case PACED -> ", " + BarChart.shown(run.number("rate")) + "/s";
                 case SCALED -> ", " + run.text("n") + " members";
+                case SILENCE ->
+                    (run.text("n").equals(MEMBERS) ? "" : SCALED.told(run))
+                            + (run.has("victim") ? ", " + run.text("victim") : "")
+                            + (run.has("drop") ? ", drop " + run.text("drop") : "");
             };
         }
     }
@@ -129,6 +148,9 @@ final class ResultsPage {
             new Topic(
                     "The same with the log on disk (fsync): writes per second", "put", "1024", "msgs_s", Kind.DURABLE),
             new Topic("kill -9 of the leader: ms without deliveries", "fail", "1024", "gap_ms"),
+            new Topic(
+                    "SIGSTOP of the leader: longest wait of a client in ms", "pause", "1024", "wait_ms", Kind.SILENCE),
+            new Topic("The leader is cut off: longest wait of a client in ms", "cut", "1024", "wait_ms", Kind.SILENCE),
             new Topic("Protocol change under full load: pause in ms", "switch", "1024", "pause_p50_ms"));
 
     private final Summary summary = new Summary();
@@ -155,7 +177,11 @@ final class ResultsPage {
                 panels.add(new Panel(
                         topic.title(), runs.stream().map(run -> bar(run, topic)).toList()));
                 best.append(compared(topic, runs));
-                table(topic, runs, tables);
+                if (topic.kind() == Kind.SILENCE) {
+                    silenceTable(topic, runs, tables);
+                } else {
+                    table(topic, runs, tables);
+                }
             }
         }
         if (panels.isEmpty()) {
@@ -217,6 +243,25 @@ final class ResultsPage {
         }
     }
 
+    private static void silenceTable(Topic topic, List<ResultLine> runs, StringBuilder text) {
+        text.append("\n## ").append(topic.title()).append(SILENCE_TABLE);
+        for (ResultLine run : runs) {
+            Bar bar = bar(run, topic);
+            String back = run.has("back_ms") ? BarChart.shown(Double.parseDouble(middle(run, "back_ms"))) : "";
+            String never = run.has("never_back") ? " (not back in " + run.text("never_back") + " runs)" : "";
+            text.append("| %s | %s | %s … %s | %s | %s | %s | %s |%n"
+                    .formatted(
+                            bar.label(),
+                            BarChart.shown(bar.median()),
+                            BarChart.shown(bar.least()),
+                            BarChart.shown(bar.most()),
+                            (back + never).strip(),
+                            Math.round(Double.parseDouble(run.text("lost").replaceAll(".*\\.\\.|]", ""))),
+                            run.text("runs"),
+                            options(run)));
+        }
+    }
+
     private static String middle(ResultLine run, String key) {
         return run.text(key).replaceAll("\\[.*", "");
     }
@@ -249,6 +294,8 @@ final class ResultsPage {
     private static String compared(Topic topic, List<ResultLine> runs) {
         List<Bar> bars = runs.stream()
                 .filter(run -> !isAhead(run))
+                .filter(run ->
+                        topic.kind() != Kind.SILENCE || topic.kind().told(run).isEmpty())
                 .map(run -> bar(run, topic))
                 .toList();
         boolean isMoreBetter = topic.measured().equals("msgs_s");

@@ -29,7 +29,10 @@ record RunPlan(Product product, Work work, int size, int members, Options option
             "switches",
             "before",
             "rest",
-            "threads");
+            "threads",
+            "time",
+            "faults",
+            "drop");
     private static final int FAIL_WINDOW = 1 << 16;
     private static final int MOST_MEMBERS = 16;
     private static final int LARGEST = 1 << 20;
@@ -51,7 +54,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         }
         int size = number(words.get(2), MessageHeader.HEADER, LARGEST);
         boolean counted = words.size() > 3 && words.get(3).indexOf('=') < 0;
-        int members = counted ? number(words.get(3), work == Work.FAIL ? 3 : 1, MOST_MEMBERS) : 3;
+        int members = counted ? number(words.get(3), work == Work.FAIL || work.isSilence() ? 3 : 1, MOST_MEMBERS) : 3;
         Options options = Options.of(words.subList(counted ? 4 : 3, words.size()));
         for (String key : options.words().keySet()) {
             if (!OPTIONS.contains(key) && !product.knows(key)) {

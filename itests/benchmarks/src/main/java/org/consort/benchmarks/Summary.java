@@ -27,6 +27,8 @@ final class Summary {
             "stopped_max_ms",
             "gap_ms",
             "recover_ms",
+            "wait_ms",
+            "back_ms",
             "dying_ms",
             "pause_p50_ms",
             "pause_p99_ms",
@@ -41,7 +43,7 @@ final class Summary {
             "other_cores");
 
     /** Which runs can be compared stands before what they measured. */
-    private static final List<String> FIRST_MEASURED = List.of("msgs_s", "gap_ms", "pause_p50_ms", "error");
+    private static final List<String> FIRST_MEASURED = List.of("msgs_s", "gap_ms", "wait_ms", "pause_p50_ms", "error");
 
     private final Map<String, Kind> kinds = new LinkedHashMap<>();
 
@@ -94,11 +96,13 @@ final class Summary {
         private int runs;
         private int failed;
         private int unordered;
+        private int stayedAway;
 
         void add(ResultLine run) {
             runs++;
             failed += run.has("error") ? 1 : 0;
             unordered += List.of("DIFFERS", "unfinished").contains(run.text("order")) ? 1 : 0;
+            stayedAway += run.text("back_ms").equals("never") ? 1 : 0;
             for (String key : MEASURED) {
                 number(run.text(key))
                         .ifPresent(value -> values.computeIfAbsent(key, name -> new ArrayList<>())
@@ -114,6 +118,9 @@ final class Summary {
                 String range = shown(sorted.get(0)) + ".." + shown(sorted.get(sorted.size() - 1));
                 line.add(key, middle + "[" + range + "]");
             });
+            if (stayedAway > 0) {
+                line.add("never_back", stayedAway);
+            }
             return line.add("failed", failed).add("unordered", unordered);
         }
     }

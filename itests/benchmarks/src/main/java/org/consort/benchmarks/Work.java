@@ -14,6 +14,10 @@ enum Work {
     LAT,
     /** All send at a fixed rate, and one is killed. */
     FAIL,
+    /** A client at each member writes to a map, and one member is stopped for a while. */
+    PAUSE,
+    /** The same, but the network of one member fails for a while. */
+    CUT,
     /** Every member keeps a window of messages outstanding, and the protocol is changed again and again. */
     SWITCH,
     /** Threads of every member write rows of a map that all have. */
@@ -39,7 +43,12 @@ enum Work {
 
     /** Whether members use a {@link ReplicatedMap}. */
     boolean isOnMap() {
-        return writes() || this == LOCK || this == READ;
+        return writes() || this == LOCK || this == READ || isSilence();
+    }
+
+    /** Whether a member falls silent, and comes back. */
+    boolean isSilence() {
+        return this == PAUSE || this == CUT;
     }
 
     /** Whether they write to it. */

@@ -50,7 +50,7 @@ final class ZooKeeperAdapter implements ProductAdapter {
         properties.setProperty("syncLimit", "5");
         for (int i = 0; i < location.members(); i++) {
             properties.setProperty(
-                    "server." + (i + 1), "127.0.0.1:" + location.port(i, SERVERS) + ":" + location.port(i, ELECTIONS));
+                    "server." + (i + 1), location.address(i, SERVERS) + ":" + location.port(i, ELECTIONS));
         }
         return properties;
     }

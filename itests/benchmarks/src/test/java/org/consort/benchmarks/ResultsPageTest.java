@@ -48,6 +48,25 @@ class ResultsPageTest {
     }
 
     @Test
+    void silent_members_are_shown_with_their_return_and_variants_are_not_compared() throws Exception {
+        String cut = " work=cut size=1024 n=3 time=15000 ";
+        Path results = Files.write(
+                folder.resolve("results"),
+                List.of(
+                        "peer=consort" + cut + "wait_ms=200 back_ms=300 order=same lost=0",
+                        "peer=consort" + cut + "victim=youngest drop=in wait_ms=100 back_ms=300 order=same lost=0",
+                        "peer=etcd" + cut + "wait_ms=1000 back_ms=700 order=same lost=0",
+                        "peer=etcd" + cut + "wait_ms=1000 back_ms=never order=same lost=2"));
+
+        ResultsPage.write(results, folder);
+
+        String page = Files.readString(folder.resolve("performance.md"));
+        assertTrue(page.contains("| 200 (Consort, ring) | 1,000 (etcd) | **5.0** |"), page);
+        assertTrue(page.contains("| Consort, ring, youngest, drop in | 100 | 100 … 100 | 300 | 0 | 1 |"), page);
+        assertTrue(page.contains("| 700 (not back in 1 runs) | 2 | 2 | `time=15000` |"), page);
+    }
+
+    @Test
     void results_without_any_run_make_no_page() throws Exception {
         Path results = Files.writeString(folder.resolve("results"), "# nothing\n");
 

@@ -1,0 +1,114 @@
+package org.consort.benchmarks;
+
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A client that writes one row after the other, and measures how long it waits. It repeats a write that fails or gets
+ * no answer, because some products drop the requests that a silent leader had. Each attempt has its own key, so every
+ * acknowledged write can be looked for in the end.
+ */
+final class RetryingClient {
+
+    private static final long BETWEEN_WRITES_NANOS = 10_000_000;
+    private static final long AFTER_FAILURE_NANOS = 10_000_000;
+
+    /** Longer than Consort may take, so that its result does not depend on a repetition. */
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    private static final long IDLE = Long.MAX_VALUE;
+
+    private final ReplicatedMap map;
+    private final int members;
+    private final int self;
+    private final int size;
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "client");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final AtomicInteger attempts = new AtomicInteger();
+    private final AtomicLong longestNanos = new AtomicLong();
+    private final Queue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
+
+    private volatile long waitingSinceNanos = IDLE;
+    private volatile boolean running = true;
+
+    RetryingClient(ReplicatedMap map, int members, int self, int size) {
+        this.map = map;
+        this.members = members;
+        this.self = self;
+        this.size = size;
+    }
+
+    void start() {
+        threads.execute(() -> {
+            while (running) {
+                long beganNanos = System.nanoTime();
+                waitingSinceNanos = beganNanos;
+                write(RETRY, Duration.ofDays(1));
+                longestNanos.accumulateAndGet(System.nanoTime() - beganNanos, Math::max);
+                waitingSinceNanos = IDLE;
+                Await.moment(beganNanos + BETWEEN_WRITES_NANOS);
+            }
+        });
+    }
+
+    /** Soon makes no more attempts. */
+    void stop() {
+        running = false;
+    }
+
+    /** The longest wait that has ended since the last call, or that still lasts. */
+    long takeLongestNanos() {
+        long sinceNanos = waitingSinceNanos;
+        return Math.max(longestNanos.getAndSet(0), sinceNanos == IDLE ? 0 : System.nanoTime() - sinceNanos);
+    }
+
+    /** The keys of all acknowledged writes. */
+    BitSet acknowledged() {
+        BitSet keys = new BitSet();
+        acknowledged.forEach(keys::set);
+        return keys;
+    }
+
+    /** Makes attempts, at least one per {@code retry}, until one of them is acknowledged. False if none is within the limit. */
+    boolean write(Duration retry, Duration limit) {
+        AtomicBoolean done = new AtomicBoolean();
+        long endNanos = System.nanoTime() + limit.toNanos();
+        Semaphore answers = new Semaphore(0);
+        try {
+            while (running && !done.get() && System.nanoTime() < endNanos) {
+                answers.drainPermits();
+                threads.execute(() -> attempt(done, answers));
+                if (!done.get()) {
+                    var unused = answers.tryAcquire(retry.toNanos(), TimeUnit.NANOSECONDS);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return done.get();
+    }
+
+    private void attempt(AtomicBoolean done, Semaphore answers) {
+        int key = attempts.getAndIncrement() * members + self;
+        try {
+            map.put(key, new byte[size]).await();
+            acknowledged.add(key);
+            done.set(true);
+        } catch (Exception refused) {
+            Await.moment(System.nanoTime() + AFTER_FAILURE_NANOS);
+        }
+        answers.release();
+    }
+}

@@ -1,0 +1,162 @@
+package org.consort.benchmarks;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * The works that silence a member for a while: {@code pause} and {@code cut}. Measures how long clients of the other
+ * members wait, and when the victim serves again. In the end, it looks for every acknowledged write at every member.
+ */
+final class SilenceWork {
+
+    private static final Duration LONG_ANSWER = Duration.ofMinutes(5);
+    private static final long SETTLE_NANOS = 5_000_000_000L;
+    private static final long POLL_NANOS = 200_000_000;
+    private static final int NOBODY = -1;
+
+    private final RunPlan plan;
+    private final Options options;
+    private final MemberProcesses members;
+
+    // For each fault, in milliseconds.
+    private final List<Double> waits = new ArrayList<>();
+    private final List<Double> victimWaits = new ArrayList<>();
+    private final List<Double> returns = new ArrayList<>();
+
+    /** The victim that did not come back. */
+    private int absent = NOBODY;
+
+    SilenceWork(RunPlan plan, MemberProcesses members) {
+        this.plan = plan;
+        this.options = plan.options();
+        this.members = members;
+    }
+
+    ResultLine run() throws IOException, InterruptedException {
+        if (options.words().containsKey("state")) {
+            ask(0, "FILL");
+            for (int i = 0; i < members.size(); i++) {
+                ask(i, "SIZE");
+            }
+        }
+        members.ask("GO");
+        Await.moment(System.nanoTime() + plan.warmNanos());
+        long beganNanos = System.nanoTime();
+        CpuLoad before = CpuLoad.now(members.processes());
+        do {
+            fault();
+        } while (waits.size() < options.number("faults", 1) && absent == NOBODY);
+        long endedNanos = System.nanoTime();
+        ResultLine load = CpuLoad.now(members.processes()).since(before, endedNanos - beganNanos);
+        return new ResultLine()
+                .add("wait_ms", median(waits))
+                .add("back_ms", absent == NOBODY ? median(returns) : "never")
+                .add("waits_ms", each(waits))
+                .add("backs_ms", each(returns))
+                .add("victim_wait_ms", median(victimWaits))
+                .addAll(members.stopped(beganNanos, endedNanos))
+                .addAll(load)
+                .addAll(check());
+    }
+
+    private void fault() throws IOException, InterruptedException {
+        int victim = victim();
+        members.ask("WAIT");
+        long healedNanos = silence(victim, Duration.ofMillis(options.number("time", 3000)));
+        members.tell(victim, "SERVE " + options.number("limit", 24_000));
+        String served = members.await(victim, "SERVE", LONG_ANSWER);
+        if (served.equals("never")) {
+            absent = victim;
+        } else {
+            returns.add((Long.parseLong(served) - healedNanos) / 1e6);
+        }
+        // The victim's return may still hold the others up.
+        Await.moment(System.nanoTime() + options.number("rest", 1500) * 1_000_000);
+        List<Double> longest = new ArrayList<>();
+        members.ask("WAIT").forEach(nanos -> longest.add(Long.parseLong(nanos) / 1e6));
+        victimWaits.add(longest.remove(victim));
+        waits.add(longest.stream().max(Double::compare).orElseThrow());
+    }
+
+    /** Returns when the silence ended. */
+    private long silence(int victim, Duration time) throws IOException, InterruptedException {
+        if (plan.work() == Work.PAUSE) {
+            members.freeze(victim, time);
+            return System.nanoTime();
+        }
+        members.network().cut(victim, options.text("drop", "both"));
+        Await.moment(System.nanoTime() + time.toNanos());
+        return members.network().heal();
+    }
+
+    private int victim() throws IOException, InterruptedException {
+        String wanted = options.text("victim", "leader");
+        if (!List.of("leader", "follower", "youngest").contains(wanted)) {
+            throw new IllegalArgumentException("victim=" + wanted + ": leader, follower or youngest is needed");
+        }
+        long endNanos = System.nanoTime() + SETTLE_NANOS;
+        // What a member says of its role may be out of date after a fault.
+        do {
+            List<String> answers = members.ask(wanted.equals("youngest") ? "YOUNGEST" : "LEADER");
+            int found = answers.indexOf("true");
+            if (found >= 0 && found == answers.lastIndexOf("true")) {
+                return wanted.equals("follower") ? (found + 1) % members.size() : found;
+            }
+            Await.moment(System.nanoTime() + POLL_NANOS);
+        } while (System.nanoTime() < endNanos);
+        throw new IOException("the members do not agree which one is the " + wanted);
+    }
+
+    private ResultLine check() throws IOException, InterruptedException {
+        members.ask("STOP");
+        BitSet acknowledged = new BitSet();
+        members.ask("ACKNOWLEDGED").forEach(keys -> acknowledged.or(SilenceMember.keys(keys)));
+        long endNanos = System.nanoTime() + SETTLE_NANOS;
+        while (true) {
+            List<BitSet> rows = new ArrayList<>();
+            for (int i = 0; i < members.size(); i++) {
+                if (i != absent) {
+                    rows.add(SilenceMember.keys(ask(i, "ROWS")));
+                }
+            }
+            ResultLine line = compare(acknowledged, rows);
+            if ((line.count("lost") == 0 && line.text("order").equals("same")) || System.nanoTime() > endNanos) {
+                return line;
+            }
+            Await.moment(System.nanoTime() + POLL_NANOS);
+        }
+    }
+
+    /** A write is lost if it was acknowledged and any member lacks it. */
+    static ResultLine compare(BitSet acknowledged, List<BitSet> rows) {
+        BitSet everywhere = (BitSet) acknowledged.clone();
+        rows.forEach(everywhere::and);
+        return new ResultLine()
+                .add("acknowledged", acknowledged.cardinality())
+                .add("order", rows.stream().distinct().count() == 1 ? "same" : "DIFFERS")
+                .add("lost", acknowledged.cardinality() - everywhere.cardinality());
+    }
+
+    private String ask(int member, String order) throws IOException, InterruptedException {
+        members.tell(member, order);
+        return members.await(member, order, LONG_ANSWER);
+    }
+
+    private static String median(List<Double> millis) {
+        List<Double> sorted = millis.stream().sorted().toList();
+        return shown((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
+    }
+
+    private static String each(List<Double> millis) {
+        return millis.stream().map(SilenceWork::shown).collect(Collectors.joining(","));
+    }
+
+    private static String shown(double millis) {
+        return String.format(Locale.ROOT, "%.0f", millis);
+    }
+}
