@@ -17,8 +17,8 @@ public interface GroupListener {
     }
 
     /**
-     * A message was delivered. A node that joins or rejoins does not get the messages that were ordered before the state that it receives. If you
-     * need every message, keep the data in a model such as the database: it is part of that state.
+     * A message was delivered. A node that receives the group's state when it joins or rejoins does not get the messages that were ordered before
+     * that state. If you need every message, keep the data in a model such as the database: it is part of that state.
      */
     default void onMessage(Message message) {}
 

@@ -77,6 +77,11 @@ public abstract class ModelStateMachine<S> implements StateMachine {
         restored.set(read(in));
     }
 
+    @Override
+    public final void takeOver(Snapshot snapshot) {
+        restored.set(stateOf(snapshot));
+    }
+
     /**
      * Executes the request in an entry, completely or not at all, and returns the response.
      *
@@ -96,6 +101,11 @@ public abstract class ModelStateMachine<S> implements StateMachine {
 
     /** Reads a snapshot, on another thread than the group's. It must not change the present state. */
     protected abstract S read(InputStream in) throws IOException;
+
+    /** The state behind a result of {@link #capture}. A subclass overrides it if it {@linkplain #supportsHandover supports handover}. */
+    protected S stateOf(Snapshot snapshot) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support handover");
+    }
 
     /**
      * Starts to serve. Called on the group's thread before the first event, and again after each {@link #restore}.

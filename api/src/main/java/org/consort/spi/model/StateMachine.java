@@ -32,7 +32,7 @@ public interface StateMachine {
 
     /**
      * Applies a view, which is the next entry of the log. The first call on the group's thread is always this one, with the view in which
-     * the machine starts. Only {@link #restore} can come earlier. This member may not be in that first view yet.
+     * the machine starts. Only {@link #restore} or {@link #takeOver} can come earlier. This member may not be in that first view yet.
      */
     void viewChanged(View view);
 
@@ -51,6 +51,36 @@ public interface StateMachine {
      * @throws IOException if the bytes end too soon or are invalid; the member then tries another sponsor
      */
     void restore(InputStream in) throws IOException;
+
+    /**
+     * False if this replica lacks a part of the state that other members may have. If its node rejoins, it then receives the whole state,
+     * and not only the entries that it has missed.
+     */
+    default boolean isComplete() {
+        return true;
+    }
+
+    /**
+     * Whether the machine of the next incarnation can {@linkplain #takeOver take over} this machine's state. A node that rejoins with its own
+     * state otherwise writes and restores a snapshot, which takes time in proportion to the state's size.
+     *
+     * <p>If this is true, a snapshot must stay valid after {@link #stop}. The host may write it much later, or never.
+     */
+    default boolean supportsHandover() {
+        return false;
+    }
+
+    /**
+     * Continues with the state of an earlier machine of the same {@link Model}, without copying it. The result must be the same as that of
+     * writing the snapshot and calling {@link #restore}. Called instead of {@code restore}, on the group's thread, and only if the earlier
+     * machine {@linkplain #supportsHandover supports it}.
+     *
+     * @param snapshot what the earlier machine's {@link #snapshot} returned. That machine has stopped, and has applied nothing since. The host
+     *     closes the snapshot after this call, and does not write it
+     */
+    default void takeOver(Snapshot snapshot) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support handover");
+    }
 
     /**
      * True while a caller at this node waits for the result of entries that are in the log already. Before an update replaces this machine, the host

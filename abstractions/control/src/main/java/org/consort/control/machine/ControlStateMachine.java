@@ -153,6 +153,11 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     }
 
     @Override
+    public boolean isComplete() {
+        return !handlerRegistry.hasMissedAny();
+    }
+
+    @Override
     public boolean isAwaited() {
         return pending.values().stream().anyMatch(change -> change.caller().isPresent());
     }

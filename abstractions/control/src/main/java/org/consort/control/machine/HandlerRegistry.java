@@ -48,6 +48,11 @@ final class HandlerRegistry {
         this.self = context.group().self();
     }
 
+    /** True if any type can't be used at this member any more. */
+    boolean hasMissedAny() {
+        return !missed.isEmpty();
+    }
+
     /** True if the type can't be used at this member any more. Any thread. */
     boolean hasMissed(String type) {
         return missed.contains(type);

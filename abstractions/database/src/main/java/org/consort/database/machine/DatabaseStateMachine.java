@@ -376,6 +376,16 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     @Override
+    public boolean supportsHandover() {
+        return true;
+    }
+
+    @Override
+    protected DatabaseState stateOf(Snapshot snapshot) {
+        return ((StateSnapshot) snapshot).source();
+    }
+
+    @Override
     protected void begin(Optional<DatabaseState> restored) {
         restored.ifPresent(saved -> {
             stop();

@@ -27,6 +27,7 @@ final class StateSnapshot implements Snapshot {
     private final WriteHistory history;
     private final WriteHistory.Pin pin;
     private final long revision;
+    private final DatabaseState source;
     private final byte[] head;
     private final List<Table> tables;
 
@@ -39,6 +40,12 @@ final class StateSnapshot implements Snapshot {
         this.tables = new ArrayList<>(store.directory().tables());
         tables.sort(Comparator.comparingLong(table -> table.created));
         this.head = head(state, epoch);
+        this.source = new DatabaseState(store, state.locks(), epoch);
+    }
+
+    /** The state that it was taken from. Unlike the snapshot, that follows the log. */
+    DatabaseState source() {
+        return source;
     }
 
     @Override

@@ -18,10 +18,12 @@ final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounte
         super(new MemoryCounters());
     }
 
-    /** Readers that still use the previous state are notified. */
+    /** Readers that still use the previous state are notified, unless the next state machine has taken it over. */
     @Override
     protected void replaced(MemoryStateMachine machine) {
-        machine.state().regions().close();
+        if (serving().orElseThrow().state() != machine.state()) {
+            machine.state().regions().close();
+        }
     }
 
     /**

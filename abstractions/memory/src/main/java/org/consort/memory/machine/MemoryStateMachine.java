@@ -262,6 +262,16 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     }
 
     @Override
+    public boolean supportsHandover() {
+        return true;
+    }
+
+    @Override
+    protected MemoryState stateOf(Snapshot snapshot) {
+        return ((StateSnapshot) snapshot).source();
+    }
+
+    @Override
     protected void begin(Optional<MemoryState> restored) {
         restored.ifPresent(saved -> {
             leaveBarriers();

@@ -21,6 +21,7 @@ final class StateSnapshot implements Snapshot {
 
     static final SnapshotFormat FORMAT = new SnapshotFormat(MemoryFactory.NAME, 0x434d4d32);
 
+    private final MemoryState source;
     private final byte[] head;
     private final FrozenChunks chunks;
 
@@ -28,9 +29,15 @@ final class StateSnapshot implements Snapshot {
         Regions regions = state.regions();
         // Half of the memory that the regions leave free, for all snapshots together.
         long limitBytes = (Runtime.getRuntime().maxMemory() + regions.allocatedBytes()) / 2;
+        this.source = state;
         this.head = head(state);
         this.chunks = FrozenChunks.of(
                 regions.all(), new FrozenChunks.Room(regions::allocatedBytes, regions.heldBytes(), limitBytes));
+    }
+
+    /** The state that it was taken from. Unlike the snapshot, that follows the log. */
+    MemoryState source() {
+        return source;
     }
 
     @Override

@@ -109,6 +109,50 @@ public abstract class AbstractionContract {
     }
 
     @Test
+    protected void a_state_that_is_taken_over_equals_one_that_is_restored() {
+        assumeTrue(model().machine().supportsHandover(), "this model does not support handover");
+        for (int at = 0; at <= ENTRIES; at += 17) {
+            TestedModel model = fed(19, at);
+            byte[] state = model.state();
+
+            model.handOver();
+
+            assertArrayEquals(state, model.state(), "after a handover at entry " + at);
+            assertArrayEquals(fed(19, ENTRIES).state(), feed(model, log(19), at).state(), "from entry " + at);
+        }
+    }
+
+    @Test
+    protected void a_snapshot_for_a_handover_can_be_written_after_its_machine_has_stopped() {
+        TestedModel model = fed(20, ENTRIES);
+        assumeTrue(model.machine().supportsHandover(), "this model does not support handover");
+        byte[] state = model.state();
+        Snapshot snapshot = model.machine().snapshot();
+
+        model.end().settle();
+        model.begin().end();
+
+        assertArrayEquals(state, TestedModel.write(snapshot));
+    }
+
+    @Test
+    protected void listeners_miss_nothing_across_a_handover() {
+        List<String> heard = new ArrayList<>();
+        List<String> expected = new ArrayList<>();
+        TestedModel model = new TestedModel(factory(), settings());
+        TestedModel uninterrupted = new TestedModel(factory(), settings());
+        assumeTrue(register(model.api(), heard::add), "users of this model register nothing");
+        assumeTrue(model.begin().machine().supportsHandover(), "this model does not support handover");
+        register(uninterrupted.api(), expected::add);
+        feed(uninterrupted.begin(), log(21), 0);
+
+        feed(model, log(21).subList(0, 50), 0).handOver();
+        feed(model, log(21), 50);
+
+        assertEquals(expected, heard);
+    }
+
+    @Test
     protected void what_an_incarnation_left_under_way_does_not_reach_the_next() {
         TestedModel model = model();
         List<ByteBuffer> log = log(15);

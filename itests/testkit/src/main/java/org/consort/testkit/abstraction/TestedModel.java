@@ -73,6 +73,14 @@ final class TestedModel {
         return context;
     }
 
+    /** Begins the next incarnation with the state of the present one, as the host does when a node rejoins. */
+    void handOver() {
+        try (Snapshot snapshot = machine().snapshot()) {
+            end().settle();
+            begin().machine().takeOver(snapshot);
+        }
+    }
+
     StateMachine machine() {
         return incarnation.orElseThrow().machine();
     }
