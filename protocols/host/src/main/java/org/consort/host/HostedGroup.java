@@ -100,7 +100,7 @@ final class HostedGroup implements Group, LocalMember.Owner {
             host.executors().close();
             throw e;
         }
-        this.updates = new BundleUpdates(host, models, () -> local().map(LocalMember::updates));
+        this.updates = new BundleUpdates(host, models, retained, () -> local().map(LocalMember::updates));
     }
 
     /** Starts the first member. */

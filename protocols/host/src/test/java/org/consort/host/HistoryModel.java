@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,6 +36,11 @@ final class HistoryModel implements StateMachine {
     static final class NodeModel implements Model {
         final List<HistoryModel> machines = new ArrayList<>();
 
+        /** How many snapshots were written, by all machines. */
+        int written;
+
+        boolean supportsHandover;
+
         @Override
         public Object api() {
             return this;
@@ -45,7 +51,7 @@ final class HistoryModel implements StateMachine {
             if (!machines.stream().allMatch(m -> m.stopped)) {
                 throw new AssertionError("a machine is made while another is not stopped");
             }
-            machines.add(new HistoryModel(context));
+            machines.add(new HistoryModel(this, context));
             return now();
         }
 
@@ -83,7 +89,10 @@ final class HistoryModel implements StateMachine {
     /** Whether its state can't be written. */
     boolean isUnreadable;
 
-    HistoryModel(StateMachineContext context) {
+    private final NodeModel node;
+
+    private HistoryModel(NodeModel node, StateMachineContext context) {
+        this.node = node;
         this.context = context;
     }
 
@@ -152,18 +161,25 @@ final class HistoryModel implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        List<String> copy = List.copyOf(entries);
-        return out -> {
+        return new Captured();
+    }
+
+    private final class Captured implements Snapshot {
+        final List<String> copy = List.copyOf(entries);
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
             if (isUnreadable) {
                 throw new IllegalStateException("the history can't be read");
             }
+            node.written++;
             DataOutputStream data = new DataOutputStream(out);
             data.writeInt(copy.size());
             for (String entry : copy) {
                 data.writeUTF(entry);
             }
             data.flush();
-        };
+        }
     }
 
     @Override
@@ -176,6 +192,16 @@ final class HistoryModel implements StateMachine {
         if (entries.contains("too much")) {
             throw new OutOfMemoryError("planted");
         }
+    }
+
+    @Override
+    public boolean supportsHandover() {
+        return node.supportsHandover;
+    }
+
+    @Override
+    public void takeOver(Snapshot snapshot) {
+        entries.addAll(((Captured) snapshot).copy);
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.consort.host.member.MemberParts;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.RetainedState;
 import org.consort.host.wire.JoinRequest;
+import org.consort.host.wire.LogPosition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -129,6 +130,7 @@ class RemainingCopiesTest {
 
     private void ask(String name, int incarnation, long repeated, List<String> others) {
         Member joiner = new Member(0, new MemberId(name, Long.MAX_VALUE / 4 + incarnation), Map.of(), Map.of());
-        copies.asked(new JoinRequest(joiner, "", List.of(), List.of(), 0, others, repeated, retained), 0);
+        copies.asked(
+                new JoinRequest(joiner, "", List.of(), List.of(), 0, others, repeated, retained, LogPosition.NONE), 0);
     }
 }

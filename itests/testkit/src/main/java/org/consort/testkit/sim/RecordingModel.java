@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.consort.Delivery;
@@ -67,6 +68,44 @@ final class RecordingModel implements StateMachine {
         }
     }
 
+    /** A snapshot that may be written or taken over only once. */
+    private static final class Captured implements Snapshot {
+        final RecordingModel source;
+        final long index;
+        final long digest;
+        final long count;
+        private boolean isUsed;
+
+        Captured(RecordingModel source) {
+            this.source = source;
+            this.index = source.lastIndex;
+            this.digest = source.state;
+            this.count = source.entries;
+        }
+
+        void use() {
+            if (isUsed) {
+                source.sim.fail("a snapshot of " + source.self + " was used twice, or after it was closed");
+            }
+            isUsed = true;
+        }
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            use();
+            DataOutputStream data = new DataOutputStream(out);
+            data.writeLong(index);
+            data.writeLong(digest);
+            data.writeLong(count);
+            data.flush();
+        }
+
+        @Override
+        public void close() {
+            isUsed = true;
+        }
+    }
+
     private final ClusterSim sim;
     private final StateMachineContext context;
     private final MemberId self;
@@ -74,6 +113,7 @@ final class RecordingModel implements StateMachine {
     private long lastIndex;
     private long state = 1;
     private long entries;
+    private boolean isStopped;
 
     private RecordingModel(ClusterSim sim, StateMachineContext context) {
         this.sim = sim;
@@ -131,29 +171,40 @@ final class RecordingModel implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        long index = lastIndex;
-        long digest = state;
-        long count = entries;
-        return out -> {
-            DataOutputStream data = new DataOutputStream(out);
-            data.writeLong(index);
-            data.writeLong(digest);
-            data.writeLong(count);
-            data.flush();
-        };
+        return new Captured(this);
     }
 
     @Override
     public void restore(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
-        lastIndex = data.readLong();
-        state = data.readLong();
-        entries = data.readLong();
+        adopt(data.readLong(), data.readLong(), data.readLong());
+    }
+
+    @Override
+    public boolean supportsHandover() {
+        return true;
+    }
+
+    @Override
+    public void takeOver(Snapshot snapshot) {
+        Captured captured = (Captured) snapshot;
+        captured.use();
+        if (!captured.source.isStopped || captured.source.lastIndex != captured.index) {
+            sim.fail(self + " took over the state of a machine that was still running, or had applied more");
+        }
+        adopt(captured.index, captured.digest, captured.count);
+    }
+
+    private void adopt(long index, long digest, long count) {
+        lastIndex = index;
+        state = digest;
+        entries = count;
         sim.note(new Event.Adopted(self, lastIndex, state));
     }
 
     @Override
     public void stop() {
+        isStopped = true;
         sim.note(new Event.Stopped(self));
     }
 

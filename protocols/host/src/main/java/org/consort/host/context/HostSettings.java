@@ -60,6 +60,7 @@ public record HostSettings(
             "callback.limit.bytes",
             "transfer.tail.limit.bytes",
             "transfer.window.bytes",
+            "recent.log.limit.bytes",
             "storage.log.bytes",
             "storage.segment.bytes",
             "policy",
@@ -99,6 +100,7 @@ public record HostSettings(
             long callbackBytes,
             long transferTailBytes,
             long transferWindowBytes,
+            long recentLogBytes,
             int workers,
             long storageLogBytes,
             long storageSegmentBytes) {}
@@ -204,12 +206,14 @@ public record HostSettings(
     }
 
     private static Bounds bounds(Settings settings) {
+        long recentLogBytes = Math.min(256 * MIB, Runtime.getRuntime().maxMemory() / 16);
         return new Bounds(
                 settings.number("inbox.limit.bytes", 8 * MIB, MIB, 1024 * MIB),
                 settings.number("message.limit.bytes", 64 * MIB, KIB, 256 * MIB),
                 settings.number("callback.limit.bytes", 16 * MIB, 64 * KIB, 1024 * MIB),
                 settings.number("transfer.tail.limit.bytes", 4096 * MIB, MIB, 1024 * 1024 * MIB),
                 settings.number("transfer.window.bytes", 4 * MIB, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES),
+                settings.number("recent.log.limit.bytes", recentLogBytes, 0, 65_536 * MIB),
                 (int) settings.number("workers", 4, 1, 256),
                 settings.number("storage.log.bytes", 64 * MIB, 4 * KIB, 65_536 * MIB),
                 settings.number("storage.segment.bytes", 16 * MIB, 4 * KIB, 1024 * MIB));

@@ -3,6 +3,7 @@ package org.consort.host.context;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -68,6 +69,7 @@ public final class MemberContext {
     private final MemberExecutor executor;
     private final Lifecycle lifecycle;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final AtomicBoolean distrusted = new AtomicBoolean();
     private volatile Phase phase = Phase.JOINING;
     private boolean leaveRequested;
     private boolean ejected;
@@ -161,6 +163,11 @@ public final class MemberContext {
     /** Removes a member whose state can't be trusted: this one, or another one of the view. */
     public void eject(MemberId member, String why) {
         lifecycle.eject(member, why);
+    }
+
+    /** Set as soon as a model ejects this member, even if the member ends before it can react. Any thread. */
+    public AtomicBoolean distrusted() {
+        return distrusted;
     }
 
     /** The user has asked this member to leave. */

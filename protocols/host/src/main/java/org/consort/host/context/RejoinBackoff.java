@@ -6,13 +6,16 @@ import java.util.Map;
 
 /**
  * Makes a member that keeps leaving and rejoining wait longer each time before it is admitted again. The first rejoin is
- * immediate, then the wait doubles. The history is dropped after a quiet time of ten times the longest wait.
+ * immediate, then the wait doubles. Each period of five times the first wait that it stays in the view cancels one failure. The history is dropped after a quiet time of ten times the longest wait.
  */
 public final class RejoinBackoff {
 
     private static final int REMEMBERED = 256;
 
-    private record Fall(int times, long atNanos) {}
+    private static final long STABLE_FACTOR = 5;
+
+    /** @param returnNanos when the member came back; {@link Long#MAX_VALUE} if it has not */
+    private record Fall(int times, long atNanos, long returnNanos) {}
 
     private final Map<String, Fall> falls = new HashMap<>();
     private final long firstWaitNanos;
@@ -27,15 +30,28 @@ public final class RejoinBackoff {
     /** A member has left a view, and not voluntarily. */
     public void recordFailure(String name, long nowNanos) {
         Fall last = falls.get(name);
-        int times = last == null || forgiven(last, nowNanos) ? 1 : last.times() + 1;
+        int times = last == null || forgiven(last, nowNanos)
+                ? 1
+                : Math.max(1, last.times() + 1 - stablePeriods(last, nowNanos));
         for (Map.Entry<String, Fall> each : List.copyOf(falls.entrySet())) {
             if (forgiven(each.getValue(), nowNanos)) {
                 falls.remove(each.getKey());
             }
         }
         if (falls.size() < REMEMBERED) {
-            falls.put(name, new Fall(times, nowNanos));
+            falls.put(name, new Fall(times, nowNanos, Long.MAX_VALUE));
         }
+    }
+
+    /** A member of this name is in the view. */
+    public void recordReturn(String name, long nowNanos) {
+        falls.computeIfPresent(
+                name, (same, last) -> new Fall(last.times(), last.atNanos(), Math.min(last.returnNanos(), nowNanos)));
+    }
+
+    private int stablePeriods(Fall fall, long nowNanos) {
+        long stayedNanos = fall.returnNanos() < nowNanos ? nowNanos - fall.returnNanos() : 0;
+        return (int) Math.min(fall.times(), stayedNanos / Math.max(1, STABLE_FACTOR * firstWaitNanos));
     }
 
     /** How long a member of this name still has to wait, in nanoseconds; 0 if it may join. */

@@ -85,6 +85,7 @@ public final class AdmissionPolicy implements MembershipListener {
         for (String name : lost) {
             backoff.recordFailure(name, context.now());
         }
+        view.members().forEach(member -> backoff.recordReturn(member.name(), context.now()));
     }
 
     /** Why the joiner's log on disk belongs to another group; empty if it does not. */

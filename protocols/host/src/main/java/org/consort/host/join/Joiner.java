@@ -20,8 +20,10 @@ import org.consort.host.discovery.Seeds.Seed;
 import org.consort.host.discovery.Seeds.Status;
 import org.consort.host.epochs.EarlyFrames;
 import org.consort.host.log.GroupSnapshot;
+import org.consort.host.log.LocalSnapshot;
 import org.consort.host.membership.CrashReports;
 import org.consort.host.membership.Membership;
+import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.network.TransportAddress;
@@ -157,7 +159,8 @@ public final class Joiner {
                 recovery.line(),
                 List.copyOf(remembered()),
                 seed.round,
-                state.retained().rank());
+                state.retained().rank(),
+                state.retained().position());
         sender.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
     }
 
@@ -256,6 +259,26 @@ public final class Joiner {
                 .or(state::otherTransport);
     }
 
+    /**
+     * Hands the rest of this node's own state over to the new state machines. Returns the reason if that is not possible.
+     *
+     * @param restored how many models were restored from it already
+     */
+    Optional<String> resume(LocalSnapshot own, int restored) {
+        GroupSnapshot.Head head = own.head();
+        // Once a part is handed over, only the state machines have it. So nothing may keep them from starting.
+        if (recovery.lineConflict(head.view().line()).isPresent()
+                || state.stackOf(head.stack()).isEmpty()) {
+            state.retained().requireFullTransfer();
+        }
+        if (!state.retained().resumable().equals(Optional.of(own)) || !own.handOver(state.machines(), restored)) {
+            return Optional.of("this node can't continue from its own state now");
+        }
+        state.retained().resumed();
+        context.counters().add(Count.TRANSFERS_INCREMENTAL_RECEIVED);
+        return adopt(head);
+    }
+
     /** Whether another thread is restoring the models. */
     public boolean isRestoring() {
         return retainedRestart.isRestoring() || receiver != null && receiver.isRestoring();
@@ -280,6 +303,7 @@ public final class Joiner {
      * @param early frames of the protocol that arrived before the view
      */
     void admitted(View view, EarlyFrames early) {
+        context.group().exclusions().recordReturn(context.self().name(), context.now());
         recovery.archiveIfSuperseded(view.line());
         membership.join(view, early);
         close();
@@ -409,7 +433,9 @@ public final class Joiner {
         context.explain("restarting the join: " + why);
         if (coming != null) {
             coming.close();
-            if (coming.hasState() && state.view().size() <= 2) {
+            if (state.retained().isResumed()) {
+                state.retained().retainAgain(state);
+            } else if (coming.hasState() && state.view().size() <= 2) {
                 // This node may have the only remaining copy of the state.
                 state.retained().retain(state, state.view().line());
             }

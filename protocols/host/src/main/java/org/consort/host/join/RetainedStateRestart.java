@@ -69,6 +69,7 @@ final class RetainedStateRestart {
         restoring = true;
 
         context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");
+        state.retained().makeRoom();
         models.renew();
         StateMachineLookup machines = state.machines();
 

@@ -27,6 +27,7 @@ import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
 import org.consort.host.wire.JoinResponse.Verdict;
+import org.consort.host.wire.LogPosition;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -52,6 +53,7 @@ public final class Sponsor implements MembershipListener {
     private final GroupState state;
     private final Peers peers;
     private final FrameSender sender;
+    private final LogRetention retention;
     private final AdmissionPolicy admission;
     private final Joiner joiner;
     private final GroupRecovery recovery;
@@ -74,6 +76,7 @@ public final class Sponsor implements MembershipListener {
             GroupState state,
             Peers peers,
             FrameSender sender,
+            LogRetention retention,
             AdmissionPolicy admission,
             Joiner joiner,
             GroupRecovery recovery,
@@ -83,6 +86,7 @@ public final class Sponsor implements MembershipListener {
         this.state = state;
         this.peers = peers;
         this.sender = sender;
+        this.retention = retention;
         this.admission = admission;
         this.joiner = joiner;
         this.recovery = recovery;
@@ -163,12 +167,13 @@ public final class Sponsor implements MembershipListener {
         if (earlier.isPresent()) {
             return respond(Verdict.WAIT, "the group has not yet removed an earlier incarnation of '" + id.name() + "'");
         }
-        return acceptOrDelay(id, nowNanos);
+        return acceptOrDelay(request, nowNanos);
     }
 
     /** The answer to a node that may join, but perhaps not now. */
-    private JoinResponse acceptOrDelay(MemberId id, long nowNanos) {
-        Optional<String> delay = admission.delay(id, nowNanos);
+    private JoinResponse acceptOrDelay(JoinRequest request, long nowNanos) {
+        MemberId id = request.joiner().id();
+        Optional<String> delay = admission.delay(id, nowNanos).or(() -> retention.referral(request, nowNanos));
         if (delay.isPresent()) {
             return respond(Verdict.WAIT, delay.get());
         }
@@ -200,7 +205,10 @@ public final class Sponsor implements MembershipListener {
     private void accept(JoinRequest request, long nowNanos) {
         MemberId id = request.joiner().id();
         StateSender present = transfers.get(id);
-        if (present != null && present.stream.confirmed() == 0 && !present.stream.isBroken()) {
+        if (present != null
+                && present.stream.confirmed() == 0
+                && !present.stream.isBroken()
+                && present.suits(request.position())) {
             // It asked again before it had the first answer: the transfer need not start again.
             present.heardNanos = nowNanos;
             return;
@@ -216,9 +224,28 @@ public final class Sponsor implements MembershipListener {
                 breaks.getOrDefault(id.name(), 0),
                 nowNanos);
         transfers.put(id, outgoing);
-        LOG.info("group={} joiner={} transfer=begins index={}", context.name(), id, state.lastIndex());
+        begin(outgoing, request.position());
+    }
+
+    /** Sends the entries after the joiner's position if that is possible, and otherwise the whole state. */
+    private void begin(StateSender outgoing, LogPosition position) {
+        MemberId id = outgoing.joiner.id();
+        Optional<String> refusal = retention.refusal(id.name(), position);
+        String kind = refusal.map(why -> "kind=full why=\"" + why + "\"")
+                .orElse("kind=incremental after=" + position.index());
+        LOG.info("group={} joiner={} transfer=begins index={} {}", context.name(), id, state.lastIndex(), kind);
         context.counters().add(Count.TRANSFERS_SENT);
-        outgoing.begin();
+        if (refusal.isPresent()) {
+            outgoing.begin();
+        } else {
+            context.counters().add(Count.TRANSFERS_INCREMENTAL_SENT);
+            outgoing.beginAfter(position, retention.after(position));
+        }
+    }
+
+    /** A model has ejected a member, so it must not return with its state. */
+    public void ejected(MemberId member) {
+        retention.ejected(member);
     }
 
     /** A joiner has processed part of its transfer. */

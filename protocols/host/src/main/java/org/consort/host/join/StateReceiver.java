@@ -15,6 +15,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.epochs.EarlyFrames;
 import org.consort.host.epochs.FrameOrigin;
 import org.consort.host.log.GroupSnapshot;
+import org.consort.host.log.LocalSnapshot;
 import org.consort.host.log.StateMachineLookup;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.models.MemberModels;
@@ -74,6 +75,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private long progressNanos;
     private boolean reportedStall;
     private Optional<GroupSnapshot.Head> head = Optional.empty();
+    private boolean isIncremental;
     private boolean restoring;
     /** Restarts the join once the aborted restore has ended. */
     private @Nullable Runnable restart;
@@ -111,10 +113,15 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     public void begin(ByteReader in) {
         long number = in.getLong();
         long windowBytes = in.getLong(HostSettings.LEAST_WINDOW_BYTES, HostSettings.MOST_WINDOW_BYTES);
+        boolean hasNoSnapshot = in.getFlag();
         in.atEnd();
         heardNanos = context.now();
         if (stream == null) {
             transfer = number;
+            isIncremental = hasNoSnapshot;
+            if (!isIncremental) {
+                state.retained().makeRoom();
+            }
             models.renew();
             stream = new ChunkReceiver(
                     context::execute, this, windowBytes, context.environment().mayBlock());
@@ -143,6 +150,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         if (into == null || number != transfer) {
             return;
         }
+        in.check(!isIncremental || snapshotBytes == 0, "a snapshot in an incremental transfer");
         heardNanos = context.now();
         context.counters().add(Count.TRANSFER_RECEIVED_BYTES, in.remaining());
         into.chunk(new Chunk(offset, end, snapshotBytes, followed, slab.slice(in.position(), in.remaining())));
@@ -181,6 +189,14 @@ public final class StateReceiver implements ChunkReceiver.Owner {
 
     @Override
     public void snapshotReadable(InputStream snapshot) {
+        if (isIncremental) {
+            state.retained()
+                    .resumable()
+                    .ifPresentOrElse(
+                            this::resume,
+                            () -> failed("this node no longer has the state that the transfer continues"));
+            return;
+        }
         restoring = true;
         explainRestore();
         StateMachineLookup machines = state.machines();
@@ -197,12 +213,32 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             if (snapshot.read() >= 0) {
                 throw new IOException("the snapshot has unexpected bytes at its end");
             }
-            context.execute(() -> restoreEnded(() -> restored(restored)));
+            context.execute(() -> restoreEnded(() -> restored(restored, joiner.adopt(restored))));
         } catch (OutOfMemoryError e) {
             GroupSnapshot.failOutOfMemory(context);
         } catch (IOException | RuntimeException | Error e) {
             context.execute(() -> restoreEnded(() -> failed("the group's state could not be restored: " + e)));
         }
+    }
+
+    /** Gives this node's own state to the new state machines. */
+    private void resume(LocalSnapshot own) {
+        restoring = true;
+        context.explain("receiving the entries after " + own.head().lastIndex() + " from " + sponsor);
+        StateMachineLookup machines = state.machines();
+        context.executors().transfer().execute(() -> {
+            try {
+                int count = own.restoreSpooled(machines);
+                context.execute(() -> restoreEnded(() -> restored(own.head(), joiner.resume(own, count))));
+            } catch (IOException | RuntimeException | Error e) {
+                context.execute(() -> restoreEnded(() -> ownStateFailed("can't be restored: " + e)));
+            }
+        });
+    }
+
+    private void ownStateFailed(String why) {
+        state.retained().requireFullTransfer();
+        failed("this node's own state " + why);
     }
 
     private void restoreEnded(Runnable next) {
@@ -212,8 +248,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    private void restored(GroupSnapshot.Head restored) {
-        Optional<String> refusal = joiner.adopt(restored);
+    private void restored(GroupSnapshot.Head restored, Optional<String> refusal) {
         if (refusal.isPresent()) {
             failed(refusal.get());
             return;
@@ -272,8 +307,17 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             } else {
                 state.replay(view);
             }
+        } else if (record.kind() == LogTail.POSITION && body.remaining() == 2 * Long.BYTES) {
+            checkPosition(body.getLong(), body.getLong());
         } else {
             throw new MalformedException("a record of kind " + record.kind());
+        }
+    }
+
+    /** A missed entry is applied only to the state that it was applied to at the sponsor. */
+    private void checkPosition(long index, long digest) {
+        if (index != state.lastIndex() || digest != state.lineage().history()) {
+            ownStateFailed("differs from that of " + sponsor + " at entry " + index);
         }
     }
 
@@ -305,7 +349,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             // If the sponsor gave up before the transfer began, it answers this with ENDED.
             credit(Credit.NONE);
         }
-        if (head.isPresent() && from != null) {
+        // This node's own state has a view with its earlier incarnation, until the missed entries are applied.
+        if (head.isPresent()
+                && from != null
+                && state.view().member(context.self().name()).isEmpty()) {
             approach(from, nowNanos);
         }
         checkProgress(nowNanos);

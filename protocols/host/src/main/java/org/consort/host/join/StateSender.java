@@ -1,6 +1,8 @@
 package org.consort.host.join;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.Member;
@@ -19,6 +21,7 @@ import org.consort.host.transfer.LogTail;
 import org.consort.host.transfer.OutgoingSnapshot;
 import org.consort.host.transfer.Spool;
 import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.LogPosition;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
@@ -53,6 +56,10 @@ final class StateSender {
     private final GroupState state;
     private final FrameSender sender;
     private final Consumer<String> wroteState;
+
+    /** The position after which the stream begins; none if it begins with a snapshot. */
+    private LogPosition after = LogPosition.NONE;
+
     private boolean announced;
     private long markOffset;
     private long markNanos;
@@ -114,7 +121,8 @@ final class StateSender {
         announced = true;
         ByteWriter body = new ByteWriter()
                 .putLong(transfer)
-                .putLong(context.settings().bounds().transferWindowBytes());
+                .putLong(context.settings().bounds().transferWindowBytes())
+                .putFlag(after.exists());
         sender.send(joiner.id(), FrameKind.BEGIN, body, context.now());
     }
 
@@ -125,6 +133,17 @@ final class StateSender {
         try (TaskExecutor writer = context.environment().executor("consort-" + context.name() + "-transfer")) {
             writer.execute(() -> write(snapshot, stream.snapshot()));
         }
+    }
+
+    /** Begins without a snapshot, with the records that follow the joiner's own state. */
+    void beginAfter(LogPosition position, List<ByteBuffer> missed) {
+        after = position;
+        stream.beginWith(missed);
+    }
+
+    /** Whether a joiner at this position can use the stream. */
+    boolean suits(LogPosition position) {
+        return !after.exists() || after.equals(position);
     }
 
     private void write(GroupSnapshot snapshot, OutgoingSnapshot out) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.consort.ProtocolStack;
 import org.consort.View;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class GroupSnapshot {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshot.class);
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
     private static final int HEAD_LIMIT_BYTES = 1 << 24;
 
     /**
@@ -85,6 +86,13 @@ public final class GroupSnapshot {
         for (StateMachineLookup.Model model : models.all()) {
             snapshot.models.add(new Part(model.name(), model.snapshot()));
         }
+        return snapshot;
+    }
+
+    /** Puts together the snapshots of the models, by name. */
+    static GroupSnapshot of(Head head, Map<String, Snapshot> models) {
+        GroupSnapshot snapshot = new GroupSnapshot(head);
+        models.forEach((name, model) -> snapshot.models.add(new Part(name, model)));
         return snapshot;
     }
 

@@ -21,6 +21,7 @@ public final class Lineage {
     private long entries;
     private long number;
     private long minorities;
+    private long history;
     private final long[] digests = new long[KEPT];
 
     /** The line of the view with which the group was founded. */
@@ -38,6 +39,19 @@ public final class Lineage {
         entries++;
     }
 
+    /**
+     * A digest of all blocks and views so far. Two sides can order different blocks within one view, so the digest of the views does not
+     * identify a state.
+     */
+    public long history() {
+        return history;
+    }
+
+    /** A block was applied. A member uses each sequence number once, so the numbers identify the block's content. */
+    void ordered(int origin, long firstSeq, int count) {
+        history = mix(mix(history + firstSeq) + ((long) origin << Integer.SIZE | count));
+    }
+
     /** The group was founded with this view. */
     public void found(View view) {
         origin = view.line();
@@ -46,6 +60,7 @@ public final class Lineage {
         digests[(int) (view.number() % KEPT)] = digest(1, view);
         number = view.number();
         minorities = 0;
+        history = digestAt(number);
     }
 
     /**
@@ -63,6 +78,7 @@ public final class Lineage {
         minorities = minorities << 1 | (2 * stayed <= from.size() ? 1 : 0);
         number = view.number();
         digests[(int) (number % KEPT)] = digest(last, view);
+        history = digest(history, view);
     }
 
     /** Identifies all views up to the one of this number; {@link #UNKNOWN} for a later one, and for one that is long past. */
@@ -91,7 +107,7 @@ public final class Lineage {
 
     /** Appends it. */
     public void write(ByteWriter out) {
-        out.putLong(origin).putLong(entries).putLong(number).putLong(minorities);
+        out.putLong(origin).putLong(entries).putLong(number).putLong(minorities).putLong(history);
         for (long digest : digests) {
             out.putLong(digest);
         }
@@ -103,6 +119,7 @@ public final class Lineage {
         entries = in.getLong();
         number = in.getLong();
         minorities = in.getLong();
+        history = in.getLong();
         for (int i = 0; i < KEPT; i++) {
             digests[i] = in.getLong();
         }

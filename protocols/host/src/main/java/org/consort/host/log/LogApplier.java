@@ -155,8 +155,8 @@ public final class LogApplier {
         int row = duplicates.row(block.origin());
         InvariantViolation.check(row >= 0, "a block of ordinal %d, which is not in view %d", block.origin(), number());
         String fault = Entries.fault(block.slab().bytes(), block.offset(), block.length(), block.entries());
+        long seq = fault.isEmpty() ? Entries.seq(block.slab().bytes(), block.offset()) : 0;
         if (fault.isEmpty()) {
-            long seq = Entries.seq(block.slab().bytes(), block.offset());
             int known = duplicateCount(duplicates.watermark(row), seq, block.entries(), atomic);
             apply(block, firstIndex, epoch, known);
             duplicates.advance(row, Math.max(duplicates.watermark(row), seq + block.entries() - 1));
@@ -167,6 +167,7 @@ public final class LogApplier {
         }
         if (atomic) {
             lastIndex += block.entries();
+            lineage.ordered(block.origin(), seq, block.entries());
         }
     }
 

@@ -65,6 +65,7 @@ final class Ejection {
             ejectSelf("ejected: " + cut, nowNanos);
             return;
         }
+        sponsor.ejected(member);
         Peer peer = peers.find(member);
         if (peer != null && peer.member && peer.ejectedFromNanos == Long.MAX_VALUE) {
             LOG.warn("CONSORT-H201 group={} member={} ejected why=\"{}\"", context.name(), member, cut);

@@ -28,6 +28,7 @@ import org.consort.host.epochs.ProtocolDriver;
 import org.consort.host.epochs.ResolvedStack;
 import org.consort.host.join.AdmissionPolicy;
 import org.consort.host.join.Joiner;
+import org.consort.host.join.LogRetention;
 import org.consort.host.join.Sponsor;
 import org.consort.host.join.StateReceiver;
 import org.consort.host.log.LogApplier;
@@ -150,6 +151,7 @@ public final class LocalMember {
     private final RemainingCopies remainingCopies;
     private final Joiner joiner;
     private final AdmissionPolicy admission;
+    private final LogRetention retention;
     private final Sponsor sponsor;
     private final PartitionMerge merge;
     private final DivergenceRecorder divergenceRecorder;
@@ -226,8 +228,9 @@ public final class LocalMember {
         joiner =
                 new Joiner(context, state, membership, models, peers, sender, search, recovery, crashReports, redirect);
         admission = new AdmissionPolicy(context, state, models, peers, epochs);
-        sponsor =
-                new Sponsor(context, state, peers, sender, admission, joiner, recovery, crashReports, remainingCopies);
+        retention = new LogRetention(context, state, peers);
+        sponsor = new Sponsor(
+                context, state, peers, sender, retention, admission, joiner, recovery, crashReports, remainingCopies);
         merge = new PartitionMerge(context, state, peers, sender, paths, heartbeats, detector, search);
         divergenceRecorder = new DivergenceRecorder(context, state, peers, divergence);
 
@@ -270,6 +273,7 @@ public final class LocalMember {
 
     /** The order matters. Users learn of a change from the reporter, when everything that they may use next is ready for it. */
     private void subscribe() {
+        membership.subscribe(retention);
         membership.subscribe(
                 sponsor, statistics, admission, merge, crashReports, cleanup, driver, reads, divergenceRecorder, votes);
         membership.subscribe(reporter, stackChange, heartbeats, protocolUpdate);
@@ -313,6 +317,7 @@ public final class LocalMember {
     private void heartbeat(Peer from, Heartbeat heartbeat, long nowNanos) {
         cleanup.heard(from, heartbeat);
         if (context.phase() == Phase.MEMBER) {
+            retention.heard(from.id, heartbeat);
             sponsor.heard(from.id, heartbeat, nowNanos);
             merge.heard(from, heartbeat, nowNanos);
         } else {
@@ -399,6 +404,7 @@ public final class LocalMember {
         into.put("epochs.retired", String.valueOf(epochs.retired()));
         into.put("wire.protocols", String.join(" ", context.group().protocolVersions()));
         into.put("wire.models", String.join(" ", models.versions()));
+        into.put("recent.log.bytes", String.valueOf(retention.heldBytes()));
         into.put("transfers.serving", String.valueOf(sponsor.transfers()));
         storage.describe(into);
         statistics.describe(into);
@@ -417,6 +423,7 @@ public final class LocalMember {
         boolean restoring = joiner.isRestoring() || recovery.isRestoring();
         List<String> addresses = new ArrayList<>(peers.addresses());
         addresses.addAll(end == End.MOVED ? search.addresses() : List.of());
+        retainState(end);
         // On another thread, it can't be sure: the group's thread may enter a view at this moment.
         if (context.phase() == Phase.JOINING
                 && !recovery.hasLog()
@@ -437,6 +444,19 @@ public final class LocalMember {
             context.executors().transfer().execute(last);
         } else {
             last.run();
+        }
+    }
+
+    /** Decides what the next incarnation may do with the state that this node has. */
+    private void retainState(End end) {
+        if (end == End.DIVERGED || end == End.EJECTED) {
+            context.distrusted().set(true);
+        }
+        if (end != End.LEFT && end != End.FAILED) {
+            state.retained().retainAgain(state);
+        }
+        if (end == End.DIVERGED || end == End.EJECTED) {
+            state.retained().requireFullTransfer();
         }
     }
 
@@ -475,6 +495,7 @@ public final class LocalMember {
     private void closeParts(String why) {
         joiner.close();
         sponsor.close();
+        retention.close();
         stackChange.giveUp(why);
         reads.close(why);
         forcedChange.close();
@@ -560,6 +581,7 @@ public final class LocalMember {
                 crashReports.renew(now);
                 detector.tick(now);
                 sponsor.tick(now);
+                trimRecentLog(now);
                 merge.tick(now);
                 votes.tick();
                 cleanup.tick();
@@ -582,6 +604,14 @@ public final class LocalMember {
                 paths.tick(now);
                 statistics.tick(now);
             }
+        }
+    }
+
+    private void trimRecentLog(long now) {
+        retention.tick(now);
+        if (retention.isLong()) {
+            // The others keep as much, and can drop it when they hear how far this member is.
+            heartbeats.sendNow();
         }
     }
 
@@ -643,6 +673,7 @@ public final class LocalMember {
             applier.deliver(block, firstIndex, epoch);
             context.counters().delivered(block.entries(), block.length());
             if (block.level() == Delivery.ATOMIC) {
+                retention.delivered(block);
                 sponsor.delivered(block);
                 divergence.block(block, firstIndex);
             }

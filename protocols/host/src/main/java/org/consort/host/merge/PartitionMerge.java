@@ -279,6 +279,10 @@ public final class PartitionMerge implements MembershipListener {
         if (isSameSide(theirs) && theirs.number() > state.view().number()) {
             prepareToYield(from, theirs);
             boolean isSure = theirs.history().receiversDigest() != Lineage.UNKNOWN;
+            if (isSure && state.isDurable()) {
+                // The group is running, and this node has newer state than its snapshot on disk.
+                context.notes().ignoreLog(state.view().line());
+            }
             context.finish(
                     isSure ? End.EXCLUDED : End.DIVERGED,
                     "view " + theirs.number()

@@ -24,6 +24,9 @@ public final class GroupCounters {
         COMPLAINTS,
         TRANSFERS_SENT,
         TRANSFERS_RECEIVED,
+        /** The transfers that had only the entries that the joiner had missed. The two counts above include them. */
+        TRANSFERS_INCREMENTAL_SENT,
+        TRANSFERS_INCREMENTAL_RECEIVED,
         /** Bytes of group state, and of the log after it, that went to joiners. */
         TRANSFER_SENT_BYTES,
         /** Bytes of group state, and of the log after it, that came from sponsors. */

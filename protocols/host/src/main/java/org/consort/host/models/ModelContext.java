@@ -155,6 +155,9 @@ public final class ModelContext implements StateMachineContext {
 
     @Override
     public boolean eject(MemberId member, String why) {
+        if (member.equals(context.self())) {
+            context.distrusted().set(true);
+        }
         context.execute(() -> context.eject(member, why));
         return context.phase() != Phase.OVER;
     }

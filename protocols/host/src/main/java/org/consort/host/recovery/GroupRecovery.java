@@ -151,6 +151,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             return;
         }
         line = newest.view().line();
+        state.retained().makeRoom();
         models.renew();
         context.explain("this node is restoring the state of its models from its log");
         restoring = true;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Member;
@@ -25,6 +26,7 @@ import org.consort.host.modules.MissingProtocol;
 import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.storage.LogStorage;
+import org.consort.host.wire.LogPosition;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
@@ -122,13 +124,28 @@ public final class GroupState implements GroupSnapshot.Source {
 
     @Override
     public GroupSnapshot snapshot() {
+        return GroupSnapshot.take(head(), machines());
+    }
+
+    /** Identifies the present state. */
+    public LogPosition position() {
+        return new LogPosition(epoch(), lastIndex(), lineage().history());
+    }
+
+    /** Becomes true when a model finds that this member's state can't be trusted. */
+    AtomicBoolean distrusted() {
+        return context.distrusted();
+    }
+
+    /** The present state without that of the models. */
+    GroupSnapshot.Head head() {
         ByteWriter duplicates = new ByteWriter();
         applier.duplicates().write(duplicates);
         applier.submissionIds().write(duplicates);
         lineage().write(duplicates);
         ByteWriter voteBytes = new ByteWriter();
         vote.write(voteBytes);
-        GroupSnapshot.Head head = new GroupSnapshot.Head(
+        return new GroupSnapshot.Head(
                 epoch(),
                 lastIndex(),
                 namedStack(),
@@ -136,7 +153,6 @@ public final class GroupState implements GroupSnapshot.Source {
                 voteBytes.toBytes(),
                 duplicates.toBytes(),
                 applier.reassembler().partials());
-        return GroupSnapshot.take(head, machines());
     }
 
     /** The state that this node keeps while it joins again. */

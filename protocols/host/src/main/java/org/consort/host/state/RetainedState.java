@@ -1,19 +1,20 @@
 package org.consort.host.state;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.View;
 import org.consort.host.context.GroupContext;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.Lineage;
+import org.consort.host.log.LocalSnapshot;
 import org.consort.host.log.StateMachineLookup;
 import org.consort.host.storage.DivergenceLog;
-import org.consort.host.transfer.Spool;
+import org.consort.host.wire.LogPosition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +22,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
  * is in the group, the one that has retained most continues with it. See {@code docs/adr/0041-retained-state.md}.
- * Group's thread; the state itself is written and read on the transfer executor.
+ * It is also the state from which the node continues if a member sends it the entries that it has missed ({@code
+ * docs/adr/0047-incremental-rejoin.md}). A node with a log on disk keeps a copy only for that purpose.
+ *
+ * <p>Group's thread; the state itself is written and read on the transfer executor.
  */
 public final class RetainedState {
 
@@ -38,7 +42,12 @@ public final class RetainedState {
     private volatile Set<String> others = Set.of();
     private volatile Path file = Path.of("");
     private volatile String report = "";
-    private @Nullable Spool spool;
+    private volatile @Nullable LocalSnapshot copy;
+    private volatile LogPosition position = LogPosition.NONE;
+    private AtomicBoolean distrusted = new AtomicBoolean();
+
+    /** Whether the present state machines have continued from the copy, and so have newer state. */
+    private boolean isResumed;
 
     public RetainedState(GroupContext host) {
 
@@ -81,9 +90,18 @@ public final class RetainedState {
      * @param nextLine of the group that the node joins next, if all goes well. If that is another one than now, the member itself saves what only it has
      */
     public void retain(GroupState of, long nextLine) {
-        if (of.isDurable() || of.findView().isEmpty() || of.missingModel().isPresent()) {
+        if (of.findView().isEmpty() || of.missingModel().isPresent()) {
             return;
         }
+        if (!of.isDurable()) {
+            remember(of, nextLine);
+            take(of);
+        } else if (index == 0) {
+            take(of);
+        }
+    }
+
+    private void remember(GroupState of, long nextLine) {
         saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
         index = of.lastIndex();
         line = of.view().line();
@@ -93,38 +111,124 @@ public final class RetainedState {
         others = Set.copyOf(of.otherNames());
         file = DivergenceLog.stateFile(
                 host.environment().dataDirectory(), host.asked().name(), of.view());
-        GroupSnapshot snapshot = of.snapshot();
-        host.executors().transfer().execute(() -> write(snapshot));
     }
 
-    private void write(GroupSnapshot snapshot) {
+    private void take(GroupState of) {
         close();
-        Spool into = new Spool(host.environment().dataDirectory().unrestricted());
-        try {
-            snapshot.writeTo(into);
-            spool = into;
-        } catch (IOException | RuntimeException | Error e) {
+        LocalSnapshot taken = new LocalSnapshot(
+                of.head(),
+                host.executors().transfer(),
+                host.environment().dataDirectory().unrestricted(),
+                this::failed);
+        copy = taken;
+        boolean isComplete =
+                of.machines().all().stream().allMatch(model -> model.machine().isComplete());
+        position = isComplete ? of.position() : LogPosition.NONE;
+        distrusted = of.distrusted();
+        taken.take(of.machines());
+    }
+
+    private void failed(LocalSnapshot lost, Throwable why) {
+        if (lost == copy) {
             index = 0;
+            position = LogPosition.NONE;
             LOG.warn(
                     "CONSORT-H305 group={} this node can't retain the group's state while it rejoins: {}",
                     host.asked().name(),
-                    e.toString());
-            release(into);
+                    why.toString());
         }
     }
+
+    // ---- continuing from the copy
+
+    /** The position of the copy, if this node may continue from it with the entries that it has missed. */
+    public LogPosition position() {
+        return distrusted.get() ? LogPosition.NONE : position;
+    }
+
+    /** The copy that has this {@link #position}; empty if there is none. */
+    public Optional<LocalSnapshot> resumable() {
+        return position().exists() ? Optional.ofNullable(copy) : Optional.empty();
+    }
+
+    /** The state machines have continued from the copy. Until {@link #retainAgain}, they may have the only one. */
+    public void resumed() {
+        isResumed = true;
+    }
+
+    /** See {@link #resumed}. */
+    public boolean isResumed() {
+        return isResumed;
+    }
+
+    /** The join has failed. If the state machines had continued from the copy, their state replaces it. */
+    public void retainAgain(GroupState of) {
+        LocalSnapshot old = copy;
+        boolean isTrusted = position().exists() && !of.distrusted().get();
+        boolean wasResumed = isResumed;
+        if (wasResumed && old != null && (isTrusted || old.isConsumed())) {
+            if (index != 0) {
+                remember(of, of.view().line());
+            }
+            take(of);
+        }
+        if (wasResumed && !isTrusted) {
+            position = LogPosition.NONE;
+        }
+        isResumed = false;
+    }
+
+    /** The state must be replaced with the group's, whatever its position is. */
+    public void requireFullTransfer() {
+        position = LogPosition.NONE;
+        if (!isResumed) {
+            makeRoom();
+        }
+    }
+
+    /**
+     * Another state is about to be restored: moves the copy out of the models and out of memory, before any later task of the transfer
+     * executor. A copy that the log on disk can replace is dropped.
+     */
+    public void makeRoom() {
+        if (index == 0) {
+            close();
+        } else {
+            spool();
+        }
+    }
+
+    /** Lets the copy use no object of a model. The future completes when that is so. Any thread. */
+    public CompletableFuture<Void> detachFromModels() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        spool();
+        if (copy == null || !host.executors().transfer().offer(() -> done.complete(null))) {
+            done.complete(null);
+        }
+        return done;
+    }
+
+    private void spool() {
+        LocalSnapshot present = copy;
+        if (present != null) {
+            present.spool();
+        }
+    }
+
+    // ---- continuing alone, and dropping the state
 
     /** If this process dies, the reporter sends a message with this key: the others then need not wait for this node. */
     public void isReportedAs(String key) {
         report = key;
     }
 
-    /** Restores the models. Transfer executor. */
+    /** Restores the models. Transfer executor, after {@link #makeRoom}. */
     public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
-        Spool from = spool;
+        LocalSnapshot from = copy;
         if (from == null) {
             throw new IOException("it is gone");
         }
-        return GroupSnapshot.restore(from, models);
+        return from.restore(models);
     }
 
     /**
@@ -138,6 +242,7 @@ public final class RetainedState {
             saveUnlessIn(now, now.index(), lineage);
             discard();
         }
+        close();
     }
 
     /** Drops the retained state, because it can't be used. */
@@ -148,7 +253,7 @@ public final class RetainedState {
 
     /** Saves this state to a file if the state that replaces it may lack some of its entries. */
     private void saveUnlessIn(View now, long newIndex, Lineage lineage) {
-        if (index != 0 && (next == line ? !hasAll(now, newIndex, lineage) : now.line() != next)) {
+        if (index != 0 && !isResumed && (next == line ? !hasAll(now, newIndex, lineage) : now.line() != next)) {
             save();
         }
     }
@@ -164,7 +269,11 @@ public final class RetainedState {
     private void save() {
         long retained = index;
         Path to = file;
-        host.executors().transfer().execute(() -> save(to, retained));
+        LocalSnapshot from = copy;
+        if (from != null) {
+            from.spool();
+            host.executors().transfer().execute(() -> save(from, to, retained));
+        }
     }
 
     /** The group continues with it, or an operator stops this node. */
@@ -178,16 +287,12 @@ public final class RetainedState {
                     .records()
                     .execute(() -> host.environment().crashReporter().remove(told));
         }
-        host.executors().transfer().execute(this::close);
+        close();
     }
 
-    private void save(Path to, long entries) {
-        Spool from = spool;
-        if (from == null) {
-            return;
-        }
-        try (InputStream state = from.open()) {
-            Files.copy(state, to, StandardCopyOption.REPLACE_EXISTING);
+    private void save(LocalSnapshot from, Path to, long entries) {
+        try {
+            from.writeTo(to);
             host.status().diverged(to, entries);
         } catch (IOException e) {
             LOG.error(
@@ -199,18 +304,12 @@ public final class RetainedState {
     }
 
     private void close() {
-        Spool old = spool;
-        spool = null;
+        LocalSnapshot old = copy;
+        copy = null;
+        position = LogPosition.NONE;
+        isResumed = false;
         if (old != null) {
-            release(old);
-        }
-    }
-
-    private void release(Spool old) {
-        try {
             old.close();
-        } catch (IOException e) {
-            LOG.debug("group={} a temporary file can't be deleted", host.asked().name(), e);
         }
     }
 }

@@ -3,6 +3,7 @@ package org.consort.host.transfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -111,6 +112,12 @@ public final class ChunkSender {
         if (snapshotBytes == 0) {
             remind();
         }
+    }
+
+    /** The stream has no snapshot, and begins with these records. */
+    public void beginWith(List<ByteBuffer> records) {
+        tail.prepend(records);
+        snapshotWritten();
     }
 
     /** Whether the snapshot is written. */

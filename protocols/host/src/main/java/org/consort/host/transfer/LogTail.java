@@ -27,6 +27,9 @@ public final class LogTail {
     public static final int BLOCK = 1;
     /** A record of a view. */
     public static final int VIEW = 2;
+    /** A record of the position that the joiner must have reached: {@code [long index][long digest]}. */
+    public static final int POSITION = 3;
+
     /** Bytes before a record's body. */
     public static final int HEADER = 1 + 4;
 
@@ -65,6 +68,9 @@ public final class LogTail {
     private final Limits limits;
     private final ArrayDeque<byte[]> records = new ArrayDeque<>();
     private final ArrayDeque<Part> spools = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuffer> missed = new ArrayDeque<>();
+    private long missedBegin;
+    private long missedEnd;
     private long memoryBegin;
     private long begin;
     private long end;
@@ -81,6 +87,15 @@ public final class LogTail {
 
     Overflow overflow() {
         return overflow;
+    }
+
+    /** Begins an empty tail with records from a {@link RecentLog}. They are in memory anyway, so no limit applies to them. */
+    public void prepend(List<ByteBuffer> pieces) {
+        missed.addAll(pieces);
+        missedEnd = pieces.stream().mapToLong(ByteBuffer::remaining).sum();
+        memoryBegin = missedEnd;
+        begin = missedEnd;
+        end = missedEnd;
     }
 
     /** Appends a block; false if a bound is reached and the transfer has to begin again. */
@@ -154,7 +169,10 @@ public final class LogTail {
 
     /** The joiner has everything below this offset. */
     public void release(long offset) {
-        begin = offset;
+        while (!missed.isEmpty() && missedBegin + missed.getFirst().remaining() <= offset) {
+            missedBegin += missed.removeFirst().remaining();
+        }
+        begin = Math.max(missedEnd, offset);
         dropSpools();
     }
 
@@ -209,6 +227,9 @@ public final class LogTail {
      * Bytes in memory from an offset on that was not released; at least one, at most this many, unless it is the end.
      */
     public byte[] read(long offset, int most) {
+        if (offset < missedEnd) {
+            return readMissed(offset, most);
+        }
         byte[] out = new byte[(int) Math.min(most, Math.max(0, end - offset))];
         int filled = 0;
         long at = memoryBegin;
@@ -227,9 +248,23 @@ public final class LogTail {
         return out;
     }
 
+    private byte[] readMissed(long offset, int most) {
+        long in = offset - missedBegin;
+        for (ByteBuffer piece : missed) {
+            if (in < piece.remaining()) {
+                byte[] out = new byte[(int) Math.min(most, piece.remaining() - in)];
+                piece.get((int) in, out);
+                return out;
+            }
+            in -= piece.remaining();
+        }
+        throw new IllegalStateException("offset " + offset + " is beyond the missed records");
+    }
+
     /** Releases everything. */
     void close() {
         closed = true;
+        missed.clear();
         records.clear();
         spools.forEach(part -> discard(part.spool()));
         spools.clear();

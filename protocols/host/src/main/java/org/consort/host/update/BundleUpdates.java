@@ -22,6 +22,7 @@ import org.consort.host.models.ModelSlot;
 import org.consort.host.network.UpdatableChannel;
 import org.consort.host.network.UpdatableTransport;
 import org.consort.host.state.GroupState;
+import org.consort.host.state.RetainedState;
 import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -53,15 +54,18 @@ public final class BundleUpdates {
 
     private final GroupStatus status;
     private final GroupModels models;
+    private final RetainedState retained;
     private final Supplier<Optional<Running>> running;
     private final GroupContext host;
     private final Map<String, Registration> limits = new LinkedHashMap<>();
     private final Map<Chain, CompletableFuture<Boolean>> last = new EnumMap<>(Chain.class);
 
     /** @param running the current member; empty between two incarnations */
-    public BundleUpdates(GroupContext host, GroupModels models, Supplier<Optional<Running>> running) {
+    public BundleUpdates(
+            GroupContext host, GroupModels models, RetainedState retained, Supplier<Optional<Running>> running) {
         this.status = host.status();
         this.models = models;
+        this.retained = retained;
         this.running = running;
         this.host = host;
     }
@@ -177,7 +181,9 @@ public final class BundleUpdates {
             slot.get().leave(ModelBundleUpdates.refusal(slot.get().name()));
             gone.complete(true);
         }
-        return gone.whenComplete((may, failure) -> {
+        CompletableFuture<Boolean> released =
+                gone.thenCompose(may -> retained.detachFromModels().thenApply(done -> may));
+        return released.whenComplete((may, failure) -> {
             if (failure != null || !may) {
                 cancelTimeout("model '" + slot.get().name() + "'");
             }

@@ -18,6 +18,7 @@ import org.consort.spi.MalformedException;
  *     does not remember
  * @param round the number in the last response of the node that is asked; 0 if there was none
  * @param retained the rank of the state that it has retained since it was a member; 0 if it has none
+ * @param position of the state from which it can continue if it receives the entries after it
  */
 public record JoinRequest(
         Member joiner,
@@ -27,10 +28,11 @@ public record JoinRequest(
         long line,
         List<String> others,
         long round,
-        long retained) {
+        long retained,
+        LogPosition position) {
 
     /** The version of these frames. */
-    public static final int VERSION = 4;
+    public static final int VERSION = 5;
 
     /** Copies the lists. */
     public JoinRequest {
@@ -47,7 +49,7 @@ public record JoinRequest(
         ViewCodec.texts(out, protocols);
         ViewCodec.texts(out, abstractions);
         ViewCodec.texts(out.putLong(line), others);
-        return out.putLong(round).putLong(retained);
+        return position.write(out.putLong(round).putLong(retained));
     }
 
     /** Reads one. */
@@ -65,7 +67,8 @@ public record JoinRequest(
                 in.getLong(),
                 ViewCodec.texts(in),
                 in.getLong(),
-                in.getLong());
+                in.getLong(),
+                LogPosition.read(in));
         in.atEnd();
         return request;
     }

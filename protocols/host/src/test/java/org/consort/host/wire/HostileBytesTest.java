@@ -50,7 +50,8 @@ class HostileBytesTest {
     @Test
     void changed_bytes_are_read_or_refused_and_nothing_else() {
         Random random = new Random(1);
-        JoinRequest request = new JoinRequest(MEMBER, "at", List.of("ring"), List.of("control"), 7, List.of("b"), 8, 9);
+        JoinRequest request = new JoinRequest(
+                MEMBER, "at", List.of("ring"), List.of("control"), 7, List.of("b"), 8, 9, new LogPosition(1, 2, 3));
         List<byte[]> samples = List.of(
                 viewBytes(),
                 request.write(new ByteWriter()).toBytes(),

@@ -1,0 +1,176 @@
+package org.consort.host.log;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import org.consort.host.runtime.DataDirectory;
+import org.consort.host.transfer.ChunkSender;
+import org.consort.host.transfer.Spool;
+import org.consort.spi.model.Snapshot;
+
+/**
+ * A group's state at one index, for a later incarnation on the same node. The state of a model that {@linkplain
+ * org.consort.spi.model.StateMachine#supportsHandover supports it} stays where it is, until it is handed over or {@linkplain #spool spooled}.
+ * The other models are written to spools immediately. Any thread, unless a method says otherwise.
+ */
+public final class LocalSnapshot {
+
+    /** How much of all spools stays in memory. */
+    private static final long MEMORY_BYTES = 1 << 23;
+
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    private final GroupSnapshot.Head head;
+    private final Executor transfer;
+    private final DataDirectory directory;
+    private final BiConsumer<LocalSnapshot, Throwable> failed;
+    private final List<String> names = new ArrayList<>();
+
+    /** The snapshots that can be handed over. Guarded by this object. */
+    private final Map<String, Snapshot> live = new LinkedHashMap<>();
+
+    /** Transfer executor. */
+    private final Map<String, Spool> spools = new HashMap<>();
+
+    private volatile boolean isConsumed;
+
+    /**
+     * Creates a snapshot without models; {@link #take} has to follow.
+     *
+     * @param transfer the transfer executor
+     * @param failed called on that executor if a model's state can't be written. The snapshot is useless then
+     */
+    public LocalSnapshot(
+            GroupSnapshot.Head head,
+            Executor transfer,
+            DataDirectory directory,
+            BiConsumer<LocalSnapshot, Throwable> failed) {
+        this.head = head;
+        this.transfer = transfer;
+        this.directory = directory;
+        this.failed = failed;
+    }
+
+    /** Takes the models' states as they are now. Group's thread. */
+    public synchronized void take(StateMachineLookup models) {
+        models.all().forEach(model -> names.add(model.name()));
+        for (StateMachineLookup.Model model : models.all()) {
+            Snapshot snapshot = model.snapshot();
+            if (model.machine().supportsHandover()) {
+                live.put(model.name(), snapshot);
+            } else {
+                spool(model.name(), snapshot);
+            }
+        }
+    }
+
+    public GroupSnapshot.Head head() {
+        return head;
+    }
+
+    /** Writes all models to spools, before any later task of the transfer executor. From then on, it uses no object of a model. */
+    public synchronized void spool() {
+        live.forEach(this::spool);
+        live.clear();
+    }
+
+    private void spool(String name, Snapshot snapshot) {
+        transfer.execute(() -> {
+            Spool into = new Spool(directory, MEMORY_BYTES / names.size());
+            try (snapshot) {
+                snapshot.writeTo(into);
+                spools.put(name, into);
+            } catch (IOException | RuntimeException | Error e) {
+                ChunkSender.discard(into);
+                failed.accept(this, e);
+            }
+        });
+    }
+
+    /**
+     * Restores the models that are in spools, and returns their number. Transfer executor, while nothing else uses the models.
+     *
+     * @throws IOException if a model refuses its state
+     */
+    public int restoreSpooled(StateMachineLookup models) throws IOException {
+        int restored = 0;
+        for (StateMachineLookup.Model model : models.all()) {
+            Spool spool = spools.get(model.name());
+            if (spool != null) {
+                try (InputStream in = new BufferedInputStream(spool.open(), BUFFER_BYTES)) {
+                    model.machine().restore(in);
+                }
+                restored++;
+            }
+        }
+        return restored;
+    }
+
+    /**
+     * Hands the remaining models over to new state machines. Group's thread.
+     *
+     * @param restored the result of {@link #restoreSpooled}
+     * @return false if the machines would not have the whole state, because a model was spooled meanwhile or is lost. Nothing has changed then
+     */
+    public synchronized boolean handOver(StateMachineLookup models, int restored) {
+        if (restored + live.size() != names.size()) {
+            return false;
+        }
+        for (StateMachineLookup.Model model : models.all()) {
+            try (Snapshot snapshot = live.remove(model.name())) {
+                if (snapshot != null) {
+                    isConsumed = true;
+                    model.machine().takeOver(snapshot);
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Whether a part of the state was handed over, and so is no longer in this snapshot. */
+    public boolean isConsumed() {
+        return isConsumed;
+    }
+
+    /** Restores all models. Transfer executor, after {@link #spool}. */
+    public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
+        checkSpooled();
+        restoreSpooled(models);
+        return head;
+    }
+
+    /** Writes it to a new file, in the format of {@link GroupSnapshot}. Transfer executor, after {@link #spool}. */
+    public void writeTo(Path file) throws IOException {
+        checkSpooled();
+        Map<String, Snapshot> parts = new LinkedHashMap<>();
+        spools.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .forEach(each ->
+                        parts.put(each.getKey(), out -> each.getValue().open().transferTo(out)));
+        GroupSnapshot.of(head, parts).writeTo(file);
+    }
+
+    private void checkSpooled() throws IOException {
+        if (spools.size() != names.size()) {
+            throw new IOException("it is gone");
+        }
+    }
+
+    /** Releases everything, after the earlier tasks of the transfer executor. */
+    public synchronized void close() {
+        live.values().forEach(Snapshot::close);
+        live.clear();
+        transfer.execute(() -> {
+            spools.values().forEach(ChunkSender::discard);
+            spools.clear();
+        });
+    }
+}

@@ -1,0 +1,199 @@
+package org.consort.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.consort.Group;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that still has its state receives only the entries that it has missed, unless that state can't be continued. */
+class IncrementalRejoinTest {
+
+    private final TestCluster cluster = new TestCluster("a", "b", "c");
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_excluded_member_receives_only_what_it_missed(boolean supportsHandover) {
+        start(supportsHandover);
+        exclude("c");
+        cluster.submit("a", "missed");
+        int written = model("a").written + model("b").written;
+
+        rejoin();
+
+        assertEquals(List.of("before", "missed"), cluster.history("c").entries);
+        assertEquals(1, count("c", "transfers.incremental.received"));
+        assertEquals(written, model("a").written + model("b").written);
+        assertEquals(supportsHandover ? 0 : 1, model("c").written);
+        assertEquals(0, count("c", "retained.index"));
+    }
+
+    @Test
+    void a_member_that_missed_too_much_receives_the_whole_state() {
+        cluster.settings = cluster.settings.with("recent.log.limit.bytes", "16384");
+        start(true);
+        exclude("c");
+        for (int i = 0; i < 30; i++) {
+            cluster.submit("a", i + "x".repeat(900));
+        }
+
+        assertRejoinsWithWholeState();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"eject c", "eject c but c"})
+    void an_ejected_member_receives_the_whole_state_even_if_it_has_not_noticed(String ejection) {
+        start(true);
+        cluster.history("c").entries.add("corrupt");
+        cluster.submit("a", ejection);
+        cluster.network.await("c joins again", () -> count("c", "rejoins") > 0);
+
+        assertRejoinsWithWholeState();
+    }
+
+    @Test
+    void a_member_that_joined_later_refers_the_node_to_an_older_one() {
+        cluster.settings = cluster.settings.seeds("at-d", "at-a", "at-b");
+        cluster.settings = cluster.settings.with("found", "always");
+        cluster.startAll("a");
+        cluster.settings = cluster.settings.with("found", "never");
+        cluster.start("b");
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+        exclude("c");
+        cluster.start("d");
+        cluster.awaitTogether("a", "b", "d");
+
+        cluster.network.heal();
+        cluster.awaitTogether("a", "b", "c", "d");
+
+        assertEquals(1, count("c", "transfers.incremental.received"));
+    }
+
+    @Test
+    void a_node_whose_sponsor_dies_continues_with_another_from_where_it_was() {
+        start(true);
+        catchUpWithoutAdmission();
+
+        cluster.kill("a");
+        cluster.network.heal();
+        cluster.awaitTogether("b", "c");
+
+        assertEquals(List.of("before", "missed"), cluster.history("c").entries);
+        assertEquals(2, count("c", "transfers.incremental.received"));
+        assertEquals(0, model("c").written);
+    }
+
+    @Test
+    void a_node_that_was_catching_up_continues_the_group_when_all_members_have_died() {
+        cluster.network.keepsFiles = true;
+        start(true);
+        catchUpWithoutAdmission();
+
+        cluster.kill("a");
+        cluster.kill("b");
+        cluster.network.heal();
+        cluster.start("a");
+        cluster.start("b");
+        cluster.awaitTogether("a", "b", "c");
+
+        assertEquals(List.of("before", "missed"), cluster.history("a").entries);
+    }
+
+    @Test
+    void a_model_that_is_updated_while_its_node_catches_up_keeps_its_state() {
+        start(true);
+        catchUpWithoutAdmission();
+        HistoryModel.NodeModel old = model("c");
+        HostedGroup c = (HostedGroup) cluster.group("c");
+
+        assertTrue(cluster.replaced(c.updates()
+                .moduleRemoving(cluster.modules.get("c").abstractions().get(0))));
+        assertEquals(1, old.written);
+        assertTrue(cluster.replaced(c.updates().moduleAdded(new HistoryModel.Factory())));
+        rejoin();
+
+        assertEquals(2, count("c", "transfers.incremental.received"));
+        assertEquals(1, old.written);
+    }
+
+    @Test
+    void members_keep_entries_only_while_another_node_may_need_them() {
+        start(true);
+        awaitEmptyLog();
+        exclude("c");
+        cluster.submit("a", "missed");
+        cluster.network.run(5_000);
+        assertTrue(count("a", "recent.log.bytes") > 0);
+
+        rejoin();
+        awaitEmptyLog();
+
+        cluster.kill("c");
+        cluster.awaitTogether("a", "b");
+        cluster.submit("a", "after the crash");
+        awaitEmptyLog();
+    }
+
+    private void awaitEmptyLog() {
+        cluster.network.run(3_000);
+        assertEquals(0, count("a", "recent.log.bytes"));
+    }
+
+    /** c applies the entry that it has missed, but has no link with b. */
+    private void catchUpWithoutAdmission() {
+        exclude("c");
+        cluster.submit("a", "missed");
+        cluster.network.heal();
+        cluster.network.cutBoth("at-c", "at-b");
+        Group c = cluster.group("c");
+        cluster.network.await("c has caught up", () -> c.stateDetail().contains("waiting for links"));
+        assertEquals(1, count("c", "transfers.incremental.received"));
+    }
+
+    private void start(boolean supportsHandover) {
+        cluster.startAll("a");
+        cluster.start("b");
+        cluster.awaitTogether("a", "b");
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+        cluster.groups.keySet().forEach(name -> model(name).supportsHandover = supportsHandover);
+        cluster.submit("a", "before");
+        cluster.network.run(100);
+    }
+
+    private void isolate(String name) {
+        for (String other : List.of("a", "b", "c", "d")) {
+            if (!other.equals(name)) {
+                cluster.network.cutBoth("at-" + name, "at-" + other);
+            }
+        }
+    }
+
+    private void exclude(String name) {
+        isolate(name);
+        cluster.awaitTogether("a", "b");
+    }
+
+    private void rejoin() {
+        cluster.network.heal();
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    private void assertRejoinsWithWholeState() {
+        rejoin();
+        assertEquals(cluster.history("b").entries, cluster.history("c").entries);
+        assertEquals(0, count("c", "transfers.incremental.received"));
+    }
+
+    private HistoryModel.NodeModel model(String name) {
+        return cluster.group(name).get(HistoryModel.NodeModel.class);
+    }
+
+    private long count(String name, String statistic) {
+        return Long.parseLong(cluster.group(name).statistics().getOrDefault(statistic, "0"));
+    }
+}
