@@ -157,6 +157,13 @@ public interface Protocol {
         throw new IllegalStateException("this protocol stores no records");
     }
 
+    /**
+     * Delivers the entries that this member's own records show to be committed. Called only after {@link #resume}, when the group turns out
+     * to be running, and followed by {@link #close}. The node then has to fetch only the later entries. A protocol may deliver less, or
+     * nothing.
+     */
+    default void deliverCommitted() {}
+
     /** Reports that the process of a member, possibly this one, has restarted with this identity. Called only after {@link #resume}. */
     default void returned(Member is) {}
 

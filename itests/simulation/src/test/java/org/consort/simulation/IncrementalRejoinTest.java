@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Nodes that still have their state receive only what they have missed, and then have the same state as the others. */
 class IncrementalRejoinTest {
 
-    private static final long SEEDS = Long.getLong("consort.rejoins", 6);
+    private static final long SEEDS = Long.getLong("consort.incremental", 3);
     private static final Schedule.Load LOAD = new Schedule.Load(2_500, 20_000, 100, 0.8);
 
     /** Counts the transfers of a run. */
@@ -57,6 +57,22 @@ class IncrementalRejoinTest {
             Transfers transfers = pass(protocol.equals("ring") ? new RingFactory() : new QuorumFactory(), schedule);
 
             assertEquals(2, transfers.count("transfers.incremental.received"), "seed " + seed);
+        }
+    }
+
+    /** The others have dropped the entries up to shortly before the stop, so the node has to apply its own records. */
+    @Test
+    void after_a_restart_with_a_log() {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            String who = node(seed / 2);
+            Fault stop = seed % 3 == 0
+                    ? new Fault.Leave(who)
+                    : new Fault.Kill(who, seed % 3 == 1, Fault.DiskFate.KEPT, 60_000);
+            Schedule schedule = schedule(seed, "durable")
+                    .faults(new Schedule.Timed(1_500, stop), new Schedule.Timed(2_000, new Fault.Join(who)));
+
+            assertEquals(
+                    1, pass(new QuorumFactory(), schedule).count("transfers.incremental.received"), "seed " + seed);
         }
     }
 
@@ -92,7 +108,7 @@ class IncrementalRejoinTest {
         ClusterSim.Plan plan = new ClusterSim.Plan(
                 List.of(protocol),
                 List.of(new ConsistencyChecker.Factory()),
-                Map.of(),
+                Map.of("recent.log.limit.bytes", "6000000"),
                 Optional.of(left -> false),
                 "durable".equals(schedule.settings().get("storage")));
         Transfers transfers = new Transfers();

@@ -35,6 +35,7 @@ final class DurableState {
     private final Deque<Due> due = new ArrayDeque<>();
     private long termStored = -1;
     private @Nullable MemberId voteStored;
+    private long commitStored;
     private long termChanges;
     private long stableTermChanges = -1;
     private long last;
@@ -131,8 +132,12 @@ final class DurableState {
         remember(term);
     }
 
-    /** A burst is over: starts to write all changes to disk. */
-    void sync(TermState term) {
+    /**
+     * A burst is over: starts to write all changes to disk.
+     *
+     * @param committed stored only together with other changes, since nothing depends on it
+     */
+    void sync(TermState term, long committed) {
         if (!begun) {
             return;
         }
@@ -140,6 +145,11 @@ final class DurableState {
             LogRecords.term(record.clear(), term);
             put();
             remember(term);
+        }
+        if (dirty && committed > commitStored) {
+            commitStored = committed;
+            record.clear().putByte(LogRecords.COMMIT).putLong(committed);
+            put();
         }
         if (dirty) {
             dirty = false;

@@ -17,6 +17,9 @@ final class LogRecords {
     /** The log is truncated from a position on. */
     static final int CUT = 4;
 
+    /** The log is committed up to a position. It may be committed further. */
+    static final int COMMIT = 5;
+
     /** An ordinal that no member has: with it, blocks are written completely, whatever their origin. */
     static final int NOBODY = -1;
 

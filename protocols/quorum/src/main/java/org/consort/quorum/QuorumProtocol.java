@@ -155,6 +155,11 @@ final class QuorumProtocol implements Protocol {
     }
 
     @Override
+    public void deliverCommitted() {
+        machine().deliverCommitted();
+    }
+
+    @Override
     public void deadline(long nowNanos) {
         machine().turn(nowNanos);
     }

@@ -46,6 +46,8 @@ final class RaftMachine {
         this(machineContext, epochStart, baseOf(epochStart), false);
     }
 
+    private long recoveredCommit;
+
     private RaftMachine(MachineContext machineContext, EpochStart epochStart, LogBase base, boolean resumed) {
         QuorumSettings settings = machineContext.settings();
         MemberId self = machineContext.self();
@@ -76,7 +78,7 @@ final class RaftMachine {
                 machineContext, epochStart, head.map(LogRecords.Head::base).orElse(baseOf(epochStart)), true);
         if (head.isPresent()) {
             made.log.begin(head.get().base(), head.get().numbers());
-            recovered.replay(made.log, made.term, epochStart.view());
+            made.recoveredCommit = recovered.replay(made.log, made.term, epochStart.view());
             made.delivery.stand(head.get().delivered(), head.get().nextIndex(), epochStart.view());
             made.durable.goOn(made.term, made.log.last());
         }
@@ -199,6 +201,12 @@ final class RaftMachine {
         return context.resumed() ? recovery.known(process) : process;
     }
 
+    /** Delivers what the recovered records show to be committed. */
+    void deliverCommitted() {
+        delivery.commit(recoveredCommit);
+        delivery.advance();
+    }
+
     /** Called after every input: runs until nothing more follows from it. */
     void turn(long nowNanos) {
         if (context.host().isOut()) {
@@ -239,7 +247,7 @@ final class RaftMachine {
      * until the term is stable (§3.8).
      */
     void burstEnd(long nowNanos) {
-        durable.sync(term);
+        durable.sync(term, delivery.committed());
         if (!durable.isTermStable()) {
             return;
         }

@@ -34,8 +34,9 @@ final class RecoveredState {
         return Optional.of(head);
     }
 
-    /** Replays all records into a log that starts at the base of the first head. */
-    void replay(RaftLog log, TermState term, View like) {
+    /** Replays all records into a log that starts at the base of the first head. Returns a position up to which it is committed. */
+    long replay(RaftLog log, TermState term, View like) {
+        long committed = 0;
         for (Held held : records) {
             ByteReader in = reader(held);
             switch (in.getByte()) {
@@ -48,9 +49,11 @@ final class RecoveredState {
                 case LogRecords.TERM -> LogRecords.readTerm(in, term);
                 case LogRecords.ENTRY -> entry(in, log, term, like);
                 case LogRecords.CUT -> log.truncate(in.getCounter());
+                case LogRecords.COMMIT -> committed = in.getCounter();
                 default -> throw new MalformedException("unknown record kind");
             }
         }
+        return Math.min(committed, log.last());
     }
 
     private static void entry(ByteReader in, RaftLog log, TermState term, View like) {

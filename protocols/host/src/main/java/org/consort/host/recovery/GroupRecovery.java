@@ -330,8 +330,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             return;
         }
         // The group is running, or other nodes have its log: this node must not found another.
-        context.notes().ignoreLog(line);
-        context.finish(End.RENEWED, "the log of this node's earlier incarnation ends without it: " + why);
+        rejoin("the log of this node's earlier incarnation ends without it: " + why);
     }
 
     @Override
@@ -413,9 +412,22 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         if (step != Step.SEEKING) {
             return false;
         }
-        context.notes().ignoreLog(line);
-        context.finish(End.RENEWED, "the group is running; this node joins it, and does not need its old log");
+        if (ending.isEmpty()) {
+            last().machine().deliverCommitted();
+        }
+        if (context.phase() == Phase.JOINING) {
+            rejoin("the group is running; this node joins it");
+        }
         return true;
+    }
+
+    /** The next incarnation joins without the log, but with the state that this one has recovered from it. */
+    private void rejoin(String why) {
+        if (ending.isEmpty() && state.isDurable()) {
+            state.retained().retain(state, line);
+        }
+        context.notes().ignoreLog(line);
+        context.finish(End.RENEWED, why);
     }
 
     /** Why this node must not join a group of this line: its log belongs to another one. */
