@@ -1,6 +1,7 @@
 package org.consort.spi.protocol;
 
 import java.util.Collection;
+import java.util.List;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
@@ -120,6 +121,20 @@ public final class GatedContext implements ProtocolContext {
     @Override
     public boolean leavesOut(Collection<MemberId> members) {
         return context.leavesOut(members);
+    }
+
+    @Override
+    public void includes(MemberId member) {
+        if (!shut) {
+            context.includes(member);
+        }
+    }
+
+    @Override
+    public void bypassed(List<MemberId> members) {
+        if (!shut) {
+            context.bypassed(members);
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.consort.spi.protocol;
 
 import java.util.Collection;
+import java.util.List;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
@@ -67,6 +68,20 @@ public interface ProtocolContext {
     default boolean leavesOut(Collection<MemberId> members) {
         return true;
     }
+
+    /**
+     * Withdraws {@link #leavesOut} for a member that has learned of every decision that this one has agreed to. A new view has the same
+     * effect, so only a protocol that takes decisions within a view needs this.
+     */
+    default void includes(MemberId member) {}
+
+    /**
+     * Reports that the protocol has reorganized itself within the view, and now orders blocks without these members. They stay in the view, and
+     * deliver the same blocks later. Collections of {@linkplain Protocol#vote votes} may be lost, as in a view change.
+     *
+     * @param members empty if all members take part
+     */
+    default void bypassed(List<MemberId> members) {}
 
     /** Reports the collected answers to a {@linkplain Protocol#vote vote}. This member's host writes them to the log. */
     void collected(Tally tally);

@@ -367,6 +367,16 @@ final class MinimalHost implements ProtocolContext, SimEndpoint {
         return true;
     }
 
+    @Override
+    public void includes(MemberId member) {
+        leftOut.remove(member);
+    }
+
+    @Override
+    public void bypassed(List<MemberId> members) {
+        sim.trace(() -> id + " bypasses " + members);
+    }
+
     /** Whether this member, which is dead, has taken part in no decision without another one, which is in this view. */
     boolean diedInContact(MemberId other, View present) {
         boolean behind = view.filter(last -> last.line() == present.line() && last.number() <= present.number())

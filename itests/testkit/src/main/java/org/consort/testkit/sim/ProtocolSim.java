@@ -256,6 +256,10 @@ public final class ProtocolSim {
         return factory.create(new Settings("protocol " + factory.type(), schedule.settings()), id, host);
     }
 
+    long suspicionMillis() {
+        return protocol.suspicionMillis();
+    }
+
     SurvivalPolicy survival() {
         return protocol.survival();
     }

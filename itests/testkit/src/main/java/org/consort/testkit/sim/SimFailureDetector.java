@@ -30,7 +30,8 @@ final class SimFailureDetector {
     SimFailureDetector(ProtocolSim sim, MinimalHost host) {
         this.sim = sim;
         this.host = host;
-        this.timeoutNanos = sim.random().between(120, 400) * VirtualClock.MILLI;
+        this.timeoutNanos =
+                sim.random().between(sim.suspicionMillis() * 3 / 10, sim.suspicionMillis()) * VirtualClock.MILLI;
     }
 
     void begin() {

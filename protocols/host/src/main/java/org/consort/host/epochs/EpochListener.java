@@ -1,6 +1,7 @@
 package org.consort.host.epochs;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.View;
@@ -35,6 +36,12 @@ public interface EpochListener {
 
     /** See {@link ProtocolContext#readable}; of the current epoch. */
     void readable(long token);
+
+    /** See {@link ProtocolContext#includes}. */
+    default void includes(MemberId member) {}
+
+    /** See {@link ProtocolContext#bypassed}. */
+    default void bypassed(List<MemberId> members) {}
 
     /** See {@link ProtocolContext#leavesOut}. */
     default boolean leavesOut(Collection<MemberId> members) {

@@ -139,6 +139,20 @@ public final class Epochs {
         }
 
         @Override
+        public void includes(MemberId member) {
+            if (!ended) {
+                listener.includes(member);
+            }
+        }
+
+        @Override
+        public void bypassed(List<MemberId> members) {
+            if (!ended) {
+                listener.bypassed(members);
+            }
+        }
+
+        @Override
         public void store(Frame record) {
             EpochLog.of(epochLog).store(record);
         }

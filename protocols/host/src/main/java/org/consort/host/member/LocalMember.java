@@ -717,6 +717,18 @@ public final class LocalMember {
         }
 
         @Override
+        public void includes(MemberId member) {
+            crashReports.includes(member);
+        }
+
+        @Override
+        public void bypassed(List<MemberId> members) {
+            LOG.info(
+                    "group={} view={} bypassed={}", context.name(), state.view().number(), members);
+            votes.resubmit();
+        }
+
+        @Override
         public void complain(MemberId peer, String why) {
             detector.complain(peer, why, context.now());
         }

@@ -64,7 +64,7 @@ public final class CrashReports implements MembershipListener {
     private final boolean keepsFiles;
     private final long announceNanos;
     private final Set<MemberId> leftOut = new HashSet<>();
-    private Set<MemberId> recordedLeftOut = Set.of();
+    private final Set<MemberId> recordedLeftOut = new HashSet<>();
     private Set<MemberId> recordedMissing = Set.of();
     /**
      * Reports of nodes that are not in a view yet. They may have ended while they were being admitted, and are then in
@@ -355,7 +355,7 @@ public final class CrashReports implements MembershipListener {
         if (view.number() != number) {
             number = view.number();
             leftOut.clear();
-            recordedLeftOut = Set.of();
+            recordedLeftOut.clear();
         }
         state.missing().entered(view);
         peers.members().forEach(this::checkContact);
@@ -396,6 +396,14 @@ public final class CrashReports implements MembershipListener {
             write();
         }
         return recordedLeftOut.containsAll(members);
+    }
+
+    /** See {@link org.consort.spi.protocol.ProtocolContext#includes}. */
+    public void includes(MemberId member) {
+        if (leftOut.remove(member)) {
+            recordedLeftOut.remove(member);
+            write();
+        }
     }
 
     private void write() {
@@ -540,7 +548,11 @@ public final class CrashReports implements MembershipListener {
                 nextRenewalNanos = context.now() + RETRY_NANOS;
             }
             recordedMissing = update.missing();
-            recordedLeftOut = update.last().report().number() == number ? update.leftOut() : recordedLeftOut;
+            if (update.last().report().number() == number) {
+                recordedLeftOut.addAll(update.leftOut());
+                // The next write may remove a member that was included meanwhile.
+                recordedLeftOut.retainAll(leftOut);
+            }
             if (changed) {
                 write();
             }
