@@ -51,7 +51,11 @@ public class RingFrames {
                 .mapToObj(i -> new Member(i, new MemberId("m" + i, 1), Map.of(), Map.of()))
                 .toList();
         View view = new View(7, 1, 1, View.Policy.MAJORITY, List.of(), MEMBERS, members);
-        log = new ViewLog(RingTopology.of(view, members.get(1).id(), 1), 1, sink);
+        log = new ViewLog(
+                RingTopology.of(view, members.get(1).id(), 1),
+                1,
+                new BacklogLimit(new RingSettings(1, 1 << 20, 0)),
+                sink);
         frames = new DataFrame(log);
         block = new Block(0, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.allocate(bytes)), 0, bytes);
         for (int i = 0; i < received.length; i++) {

@@ -11,6 +11,7 @@ import org.consort.control.machine.ControlFactory;
 import org.consort.ring.RingFactory;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.sim.ByContact;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.ClusterSim.SeedLists;
 import org.consort.testkit.sim.Fault;
@@ -45,7 +46,11 @@ public enum RingRuns implements Runs {
     /** Ring machines that are asked for reads. */
     READS(Levels.BARE, seed -> Runs.reading(schedule(seed))),
     /** Whole nodes that read, while their stack is changed and all else goes wrong. */
-    READERS(Levels.CONSISTENCY, seed -> Runs.reading(restacked(seed)));
+    READERS(Levels.CONSISTENCY, seed -> Runs.reading(restacked(seed))),
+    /** Ring machines that bypass silent members long before they suspect them. */
+    BYPASS(Levels.BARE_PATIENT, BypassSchedules::of),
+    /** The same with whole nodes that vote, and whose stack is changed. */
+    BYPASS_WORLD(Levels.PATIENT, seed -> restacked(BypassSchedules.of(seed)));
 
     private static final int LARGE_BYTES = 200_000;
     private static final int LARGE_GAP_FACTOR = 4;
@@ -57,6 +62,11 @@ public enum RingRuns implements Runs {
     private static final class Levels {
         static final ProtocolFactory RING = new RingFactory();
         static final SimulationLevel BARE = new SimulationLevel.Bare(new TestedProtocol(RING));
+        static final SimulationLevel BARE_PATIENT =
+                new SimulationLevel.Bare(new TestedProtocol(RING, new ByContact(), 2_500));
+        static final SimulationLevel PATIENT =
+                new SimulationLevel.Whole(plan(new ConsistencyChecker.Factory(), new ControlFactory())
+                        .with(Map.of("suspicion.timeout.ms", "900", "heartbeat.ms", "100")));
         static final SimulationLevel WHOLE = whole(new ControlFactory());
         static final SimulationLevel CONSISTENCY = whole(new ConsistencyChecker.Factory(), new ControlFactory());
 
@@ -120,8 +130,11 @@ public enum RingRuns implements Runs {
     }
 
     private static Schedule restacked(long seed) {
-        Schedule schedule = schedule(seed);
-        SeededRandom random = new SeededRandom(seed + 2);
+        return restacked(schedule(seed));
+    }
+
+    private static Schedule restacked(Schedule schedule) {
+        SeededRandom random = new SeededRandom(schedule.seed() + 2);
         List<Schedule.Timed> changes = new ArrayList<>();
         for (long left = random.between(1, 5); left > 0; left--) {
             String who = RandomSchedules.name(random.below(schedule.members()));

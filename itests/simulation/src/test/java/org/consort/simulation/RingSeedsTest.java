@@ -16,6 +16,10 @@ class RingSeedsTest {
         return Seeds.chunks(Long.getLong("consort.world", 300));
     }
 
+    static Stream<Long> bypass() {
+        return Seeds.chunks(Long.getLong("consort.bypass", 200));
+    }
+
     static Stream<Long> large() {
         return Seeds.chunks(Long.getLong("consort.large", 100));
     }
@@ -77,6 +81,18 @@ class RingSeedsTest {
     void whole_nodes_let_no_member_accept_below_its_promise() {
         // Two coordinators, and an acceptor that waits for a large block when it promises the higher ballot.
         RingRuns.CONSISTENCY.pass(962);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bypass")
+    void rings_that_bypass_members_pass_fixed_seeds(long chunk) {
+        Seeds.passChunk(RingRuns.BYPASS, chunk);
+    }
+
+    @Test
+    void rings_that_bypass_members_pass_fresh_seeds() {
+        Seeds.passFresh("BYPASS", RingRuns.BYPASS, Long.getLong("consort.fresh", 200) / 4);
+        Seeds.passFresh("BYPASS_WORLD", RingRuns.BYPASS_WORLD, Long.getLong("consort.fresh", 200) / 8);
     }
 
     @Test

@@ -54,11 +54,23 @@ final class DataFrame {
      * @return false if something before it was lost: the sender has to start again from what this member holds
      */
     boolean take(ByteReader body) {
+        return take(body, log::take);
+    }
+
+    /** Applies blocks that another member has delivered. Even those of level {@code BEST_EFFORT} are delivered in their order. */
+    void takeBacklog(ByteReader body) {
+        ByteReader in = body.copy();
+        in.skip(2 * Long.BYTES);
+        in.check(in.getCounter() <= log.numbers().known() + 1, "blocks that were not requested");
+        take(body, log::append);
+    }
+
+    private boolean take(ByteReader body, Taker taker) {
         check(body.copy());
         ByteReader in = body.copy();
         long stable = in.getLong();
         long everywhere = in.getLong();
-        boolean whole = takeRanges(in) & takeBlocks(in, log::take);
+        boolean whole = takeRanges(in) & takeBlocks(in, taker);
         log.advance(stable, everywhere);
         return whole;
     }

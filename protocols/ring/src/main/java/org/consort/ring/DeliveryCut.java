@@ -1,6 +1,7 @@
 package org.consort.ring;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.consort.Member;
@@ -37,7 +38,7 @@ final class DeliveryCut {
      *
      * @param reports by rank of the member that reports
      * @param leaving by rank: true for a member that is not in the next view
-     * @param next the next view's line, next ordinal and members
+     * @param next the next view's line, next ordinal, members and bypassed ranks
      */
     static ViewProposal of(Map<Integer, FlushReport> reports, boolean[] leaving, Next next) {
         DeliveryCut cut = new DeliveryCut(leaving.length, reports);
@@ -48,6 +49,7 @@ final class DeliveryCut {
                 next.line(),
                 next.nextOrdinal(),
                 next.members(),
+                next.bypassed(),
                 cut.longest.firstNumber(),
                 cut.ranges,
                 cut.longest.releasedSeqs(),
@@ -55,7 +57,7 @@ final class DeliveryCut {
     }
 
     /** What a proposal says about the next view. */
-    record Next(long line, int nextOrdinal, List<Member> members) {}
+    record Next(long line, int nextOrdinal, List<Member> members, BitSet bypassed) {}
 
     private static FlushReport longest(Map<Integer, FlushReport> reports) {
         FlushReport longest = reports.values().iterator().next();

@@ -37,6 +37,10 @@ final class MemberStatus {
     private final Set<MemberId> leaving = new HashSet<>();
     private final Map<MemberId, Joiner> joiners = new LinkedHashMap<>();
     private final Map<Pair, Complaint> complaints = new HashMap<>();
+
+    /** Members without which this one has agreed to continue in this view, and which may not know of it yet. */
+    private final Set<MemberId> leftOut = new HashSet<>();
+
     private long returnUntilNanos = Long.MIN_VALUE;
 
     /** One member that does not hear another. */
@@ -87,6 +91,19 @@ final class MemberStatus {
         }
     }
 
+    void leftOut(MemberId id) {
+        leftOut.add(id);
+    }
+
+    /** A member has passed all decisions so far. Returns true if one of them had left it out. */
+    boolean includes(MemberId id) {
+        return leftOut.remove(id);
+    }
+
+    boolean hasLeftOut() {
+        return !leftOut.isEmpty();
+    }
+
     void leaves(MemberId id) {
         leaving.add(id);
     }
@@ -109,6 +126,7 @@ final class MemberStatus {
         keepMembers(crashed, view);
         inContact.retainAll(crashed);
         keepMembers(leaving, view);
+        leftOut.clear();
         dropKnown(view);
         for (Pair pair : List.copyOf(complaints.keySet())) {
             if (!pair.isOf(view)) {
@@ -151,23 +169,11 @@ final class MemberStatus {
         return suspected.contains(id) || crashed.contains(id);
     }
 
-    /** The same for the member with this ordinal; false if it is not in the view. */
-    boolean isGone(View view, int ordinal) {
-        for (Member member : view.members()) {
-            if (member.ordinal() == ordinal) {
-                return isGone(member.id());
-            }
-        }
-        return false;
-    }
-
-    /** Rank of the oldest member that is neither suspected nor dead; this member's own rank if all older ones are. */
-    int oldestLeft(View view, int self) {
-        int rank = 0;
-        while (rank < self && isGone(view.members().get(rank).id())) {
-            rank++;
-        }
-        return rank;
+    /** By rank: the members that are suspected or dead. */
+    BitSet gone(View view) {
+        BitSet ranks = suspected(view);
+        ranks.or(dead(view).all());
+        return ranks;
     }
 
     /** Gone, or left out because two members have not heard each other for too long. */
@@ -271,10 +277,10 @@ final class MemberStatus {
         return all;
     }
 
-    /** True if a member must be excluded or wants to leave, or a process wants to join. */
-    boolean wantsChange(View view, long nowNanos) {
+    /** True if a member must be excluded or wants to leave, or a process wants to join. The last two wait while a member is bypassed. */
+    boolean wantsChange(RingTopology ring, long nowNanos) {
         // Called after every frame: most of the time there is nothing to check.
-        return hasAnything() && isConcerned(view, nowNanos);
+        return hasAnything() && isConcerned(ring.view(), !ring.hasBypassed(), nowNanos);
     }
 
     private boolean hasAnything() {
@@ -285,13 +291,13 @@ final class MemberStatus {
                 || !complaints.isEmpty();
     }
 
-    private boolean isConcerned(View view, long nowNanos) {
+    private boolean isConcerned(View view, boolean isComplete, long nowNanos) {
         for (Member member : view.members()) {
-            if (isLeaving(member.id()) || mustGo(view, member.id(), nowNanos)) {
+            if (isComplete && isLeaving(member.id()) || mustGo(view, member.id(), nowNanos)) {
                 return true;
             }
         }
-        return !joiners(view, nowNanos).isEmpty();
+        return isComplete && !joiners(view, nowNanos).isEmpty();
     }
 
     /** True while a complaint may become due. */

@@ -1,18 +1,7 @@
 package org.consort.ring;
 
-import org.consort.View;
-import org.consort.spi.ByteReader;
-import org.consort.spi.Frame;
-
-/**
- * The kinds of the ring's frames, and the header of each: {@code kind 1 | line 8 | view number 8}.
- *
- * @param line the view's line
- * @param number the view's number
- */
-record MessageKind(long line, long number) {
-
-    static final int HEADER_BYTES = 17;
+/** The kinds of the ring's frames. The kind is the first byte of a frame, and the {@link RingId} follows. */
+final class MessageKind {
 
     /** Around the ring: watermarks, order, blocks. */
     static final int DATA = 1;
@@ -48,20 +37,12 @@ record MessageKind(long line, long number) {
     static final int READ = 16;
     /** To the member that asked: not yet, and this is the last number covered here. */
     static final int RUNNING = 17;
+    /** To all: these are the members that I hear. */
+    static final int PROBE = 18;
+    /** From a bypassed member: send me what you have delivered from this number on. */
+    static final int CATCH_UP = 19;
+    /** To a bypassed member: order and blocks that were delivered. */
+    static final int BACKLOG = 20;
 
-    static MessageKind of(View view) {
-        return new MessageKind(view.line(), view.number());
-    }
-
-    Frame begin(Frame frame, int kind) {
-        return frame.putByte(kind).putLong(line).putLong(number);
-    }
-
-    boolean isOf(View view) {
-        return line == view.line() && number == view.number();
-    }
-
-    static MessageKind read(ByteReader in) {
-        return new MessageKind(in.getLong(), in.getCounter());
-    }
+    private MessageKind() {}
 }

@@ -57,6 +57,15 @@ final class OriginLog {
         block.slab().release();
     }
 
+    /** Replaces the blocks by copies on the heap, and releases the originals. */
+    void moveToHeap() {
+        for (long seq = released + 1; seq <= held; seq++) {
+            Block original = at(seq);
+            slots[slot(seq)] = Backlog.copyOf(original);
+            original.slab().release();
+        }
+    }
+
     /** Releases all blocks. */
     void clear() {
         while (released < held) {

@@ -25,6 +25,12 @@ final class Quorum {
                         || present.cardinality() >= view.size() - effectiveResilience(view.size(), resilience));
     }
 
+    /** Like the other {@code permits}, but bypassed members alone are never enough: they lack stable blocks. */
+    static boolean permits(RingTopology ring, BitSet present, DeadRanks dead, int resilience) {
+        return permits(ring.view(), present, dead, resilience)
+                && !minus(present, ring.bypassed()).isEmpty();
+    }
+
     /**
      * True if the present members are more than half of those not proven dead, and the others were never able to
      * continue without them.

@@ -67,7 +67,7 @@ final class ReadIndex {
         return open != null;
     }
 
-    /** A new view begins. Answers from the last one say nothing about it, so its reads are asked again. */
+    /** A new ring begins. Answers from the last one say nothing about it, so its reads are asked again. */
     void enter() {
         List<Long> all = new ArrayList<>();
         answered.forEach(question -> all.addAll(question.tokens));
@@ -127,7 +127,7 @@ final class ReadIndex {
             return;
         }
         question.running.set(frame.from());
-        if (question.number == UNKNOWN && frame.from() <= ring.topology().resilience()) {
+        if (question.number == UNKNOWN && ring.topology().coversStable(frame.from())) {
             question.number = covered;
         }
         closeIfAnswered(ring, question);
@@ -135,7 +135,7 @@ final class ReadIndex {
 
     private Question begin(RingView ring) {
         RingTopology topology = ring.topology();
-        boolean covers = topology.self() <= topology.resilience();
+        boolean covers = topology.coversStable(topology.self());
         Question question =
                 new Question(++rounds, List.copyOf(waiting), covers ? ring.log().covered() : UNKNOWN);
         question.running.set(topology.self());

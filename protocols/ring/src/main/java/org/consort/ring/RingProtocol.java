@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Orders blocks on a ring. Each block travels once around it, and the oldest member numbers the blocks. The numbers
  * travel around the ring too, which shows when all members have a block.
  *
- * <p>The protocol is a sequence of {@link RingView}s, one for each view. See {@code docs/protocols/ring.md}.
+ * <p>The protocol is a sequence of {@link RingView}s, at least one for each view. A ring bypasses members that do
+ * not answer. See {@code docs/protocols/ring.md}.
  */
 final class RingProtocol implements Protocol {
 
@@ -31,8 +32,10 @@ final class RingProtocol implements Protocol {
     private final GatedContext context;
     private final MemberStatus status = new MemberStatus();
     private final ReadIndex reads;
+    private final BacklogLimit backlogLimit;
+    private final PastRings past = new PastRings();
     private @Nullable RingView ring;
-    private @Nullable RingView previous;
+    private long bypasses;
     private @Nullable LeavingMember leaving;
 
     RingProtocol(RingSettings settings, MemberId self, ProtocolContext context) {
@@ -40,13 +43,14 @@ final class RingProtocol implements Protocol {
         this.self = self;
         this.context = new GatedContext(context);
         this.reads = new ReadIndex(this.context);
+        this.backlogLimit = new BacklogLimit(settings);
     }
 
     @Override
     public void start(EpochStart epochStart, long nowNanos) {
         RingTopology topology = RingTopology.of(epochStart.view(), self, settings.resilience());
-        RingView first =
-                new RingView(topology, epochStart.nextIndex(), new RingView.Shared(settings, status, reads, context));
+        RingView first = new RingView(
+                topology, epochStart.nextIndex(), new RingView.Shared(settings, status, reads, backlogLimit, context));
         ring = first;
         status.enter(epochStart.view());
         epochStart.pending().forEach(block -> block.slab().retain());
@@ -55,10 +59,7 @@ final class RingProtocol implements Protocol {
 
     @Override
     public boolean accepts() {
-        return isRunning()
-                && leaving == null
-                && !context.isShut()
-                && current().log().hasRoom(settings.windowBytes());
+        return isRunning() && leaving == null && !context.isShut() && current().hasRoom();
     }
 
     @Override
@@ -70,32 +71,34 @@ final class RingProtocol implements Protocol {
     public void frame(MemberId from, Slab slab, int offset, int length, long nowNanos) {
         ByteReader in = new ByteReader(slab, offset, length);
         int kind = in.getByte();
-        MessageKind of = MessageKind.read(in);
+        RingId of = RingId.read(in);
         RingView now = current();
+        boolean isCurrent = of.isSame(now.topology().id());
         if (context.isOut()) {
             // The last delivered entry may have taken this member into the next epoch. Then it is still running, and
             // others may wait for its answer.
-            if (of.isOf(now.view()) && now.view().contains(from)) {
+            if (isCurrent && now.view().contains(from)) {
                 now.answerStraggler(from, kind, in);
             }
         } else if (leaving != null) {
             if (kind == MessageKind.INSTALL
                     || kind == MessageKind.OUTDATED
-                    || of.number() > now.view().number()) {
+                    || of.view() > now.view().number()) {
                 leaving.heardFrom(from);
-            } else if (of.isOf(now.view()) && now.view().contains(from)) {
+            } else if (isCurrent && now.view().contains(from)) {
                 now.answerStraggler(from, kind, in);
             }
             turn(nowNanos);
-        } else if (of.isOf(now.view())) {
+        } else if (isCurrent) {
             int rank = now.view().rankOf(from);
             if (rank >= 0 && rank != now.topology().self()) {
                 now.frame(new ReceivedFrame(kind, rank, in), nowNanos);
+                if (kind == MessageKind.PROBE) {
+                    past.passed(from);
+                }
                 turn(nowNanos);
             }
-        } else if (previous != null && of.isOf(previous.view())) {
-            previous.answerStraggler(from, kind, in);
-        } else {
+        } else if (!past.answer(of, from, kind, in)) {
             ofAnotherView(from, kind, of, nowNanos);
         }
     }
@@ -143,7 +146,7 @@ final class RingProtocol implements Protocol {
     @Override
     public void leave(long nowNanos) {
         status.leaves(self);
-        if (isRunning() && leaving == null && current().topology().isAlone()) {
+        if (isRunning() && leaving == null && current().view().size() == 1) {
             leaveAsLast();
         } else {
             turn(nowNanos);
@@ -152,6 +155,9 @@ final class RingProtocol implements Protocol {
 
     @Override
     public boolean vote(long voteId, ByteBuffer answer) {
+        if (current().topology().isSelfBypassed()) {
+            return false;
+        }
         current().collector().answer(voteId, answer);
         return true;
     }
@@ -199,9 +205,9 @@ final class RingProtocol implements Protocol {
     public void close() {
         context.end();
         if (ring != null) {
-            ring.log().clear();
+            ring.close();
         }
-        forgetPrevious();
+        past.clear();
     }
 
     @Override
@@ -210,6 +216,8 @@ final class RingProtocol implements Protocol {
             return Map.of();
         }
         Map<String, String> all = new TreeMap<>(ring.statistics());
+        all.put("ring.bypasses", String.valueOf(bypasses));
+        all.put("ring.backlog.bytes", String.valueOf(backlogLimit.bytes()));
         all.put("ring.window.bytes", String.valueOf(settings.windowBytes()));
         return all;
     }
@@ -234,8 +242,8 @@ final class RingProtocol implements Protocol {
                 return;
             }
             if (now.settled().isEmpty()) {
-                if (previous != null && now.everybodyEntered()) {
-                    forgetPrevious();
+                if (!past.isEmpty() && now.everybodyEntered()) {
+                    past.clear();
                 }
                 return;
             }
@@ -254,12 +262,20 @@ final class RingProtocol implements Protocol {
         last.log().finish(settled);
         RingView next = last.next(settled, self);
         List<Block> pending = last.log().ownUndelivered();
-        forgetPrevious();
-        previous = last;
+        past.add(last, next.topology());
         ring = next;
-        status.enter(next.view());
         reads.enter();
-        context.install(next.view());
+        boolean keepsView = settled.keeps(last.view());
+        if (!keepsView) {
+            status.enter(next.view());
+            context.install(next.view());
+        }
+        List<MemberId> bypassed = next.topology().ids(settled.bypassed());
+        List<MemberId> before = last.topology().ids(last.topology().bypassed());
+        bypasses += before.containsAll(bypassed) ? 0 : 1;
+        if (keepsView || !bypassed.equals(before)) {
+            context.bypassed(bypassed);
+        }
         context.stalled("");
         next.enter(pending, nowNanos);
     }
@@ -281,12 +297,12 @@ final class RingProtocol implements Protocol {
         }
     }
 
-    private void ofAnotherView(MemberId from, int kind, MessageKind of, long nowNanos) {
+    private void ofAnotherView(MemberId from, int kind, RingId of, long nowNanos) {
         RingView now = current();
-        if (of.number() > now.view().number() && now.view().contains(from)) {
+        if (of.isAfter(now.topology().id()) && now.view().contains(from)) {
             now.fellBehind(from, nowNanos);
         } else if (of.line() == now.view().line()
-                && of.number() < now.view().number()
+                && of.view() < now.view().number()
                 && !now.view().contains(from)
                 && Straggler.asks(kind)) {
             context.send(from, of.begin(context.frame(), MessageKind.OUTDATED));
@@ -301,7 +317,7 @@ final class RingProtocol implements Protocol {
                 now.sender().dismiss(member.id());
             }
         }
-        RingView before = previous;
+        RingView before = past.last();
         if (before != null && before.settled().isPresent()) {
             for (Member member : before.view().members()) {
                 if (!now.view().contains(member.id())) {
@@ -314,13 +330,6 @@ final class RingProtocol implements Protocol {
 
     private void exclude(String why) {
         context.excluded(why);
-    }
-
-    private void forgetPrevious() {
-        if (previous != null) {
-            previous.log().clear();
-            previous = null;
-        }
     }
 
     private boolean isRunning() {

@@ -10,18 +10,27 @@ import org.consort.spi.Settings;
  * @param resilience how many members besides the sequencer hold a block before it counts as stable; more than the group
  *     has means all
  * @param windowBytes how many bytes of its own blocks a member may have in flight
+ * @param backlogBytes how many bytes a member keeps for bypassed members; 0 if no member is ever bypassed
  */
-record RingSettings(int resilience, int windowBytes) {
+record RingSettings(int resilience, int windowBytes, long backlogBytes) {
 
     static final int ALL = RingTopology.MEMBER_LIMIT;
     private static final int DEFAULT_WINDOW_BYTES = 1 << 20;
     private static final int LEAST_WINDOW_BYTES = 1 << 12;
     private static final int MOST_WINDOW_BYTES = 1 << 26;
+    private static final long DEFAULT_BACKLOG_BYTES = 1L << 26;
+    private static final long MOST_BACKLOG_BYTES = 1L << 32;
+
+    /** By default, the backlog takes at most this fraction of the heap. */
+    private static final int HEAP_SHARE = 8;
 
     static RingSettings of(Settings settings) {
-        settings.allow(List.of("resilience", "window.bytes"));
-        return new RingSettings((int) settings.number("resilience", ALL, 0, ALL), (int)
-                settings.number("window.bytes", DEFAULT_WINDOW_BYTES, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES));
+        settings.allow(List.of("resilience", "window.bytes", "backlog.bytes"));
+        long backlogBytes = Math.min(DEFAULT_BACKLOG_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+        return new RingSettings(
+                (int) settings.number("resilience", ALL, 0, ALL),
+                (int) settings.number("window.bytes", DEFAULT_WINDOW_BYTES, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES),
+                settings.number("backlog.bytes", backlogBytes, 0, MOST_BACKLOG_BYTES));
     }
 
     /** Refuses a resilience under which a view could be formed without any holder of a stable block. */

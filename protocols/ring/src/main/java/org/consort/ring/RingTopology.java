@@ -1,44 +1,97 @@
 package org.consort.ring;
 
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
 import org.consort.MemberId;
 import org.consort.View;
 
-/**
- * The positions of the members in the ring of one view.
- *
- * @param view the view
- * @param self this member's rank
- * @param resilience members besides the sequencer that hold a stable block, at most n - 1
- */
-record RingTopology(View view, int self, int resilience) {
-
-    static final int SEQUENCER = 0;
+/** The positions of a view's members in one ring. The ring follows the ranks, and skips the bypassed members. */
+final class RingTopology {
 
     /** Maximum number of members in a ring: a rank is sent as one byte. */
     static final int MEMBER_LIMIT = 255;
 
-    static RingTopology of(View view, MemberId self, int resilience) {
-        int rank = view.rankOf(self);
-        if (rank < 0 || view.size() > MEMBER_LIMIT) {
+    /** The neighbour of a member that has none. */
+    private static final int NOBODY = -1;
+
+    private final View view;
+    private final RingId id;
+    private final BitSet bypassed;
+    private final int self;
+    private final int sequencer;
+    private final int stabilizer;
+    private final int last;
+    private final int successor;
+    private final int predecessor;
+
+    /**
+     * @param resilience how many members besides the sequencer hold a stable block; all if the ring has fewer
+     * @param bypassed ranks of the members that are in the view, but not in the ring
+     */
+    RingTopology(View view, RingId id, MemberId self, int resilience, BitSet bypassed) {
+        this.view = view;
+        this.id = id;
+        this.bypassed = bypassed;
+        this.self = view.rankOf(self);
+        if (this.self < 0 || view.size() > MEMBER_LIMIT) {
             throw new IllegalArgumentException(self + " can't be in the ring of " + view);
         }
-        return new RingTopology(view, rank, Quorum.effectiveResilience(view.size(), resilience));
+        List<Integer> path = new ArrayList<>();
+        for (int rank = bypassed.nextClearBit(0); rank < view.size(); rank = bypassed.nextClearBit(rank + 1)) {
+            path.add(rank);
+        }
+        int length = path.size();
+        int position = length == 1 ? -1 : path.indexOf(this.self);
+        sequencer = path.get(0);
+        stabilizer = path.get(Quorum.effectiveResilience(length, resilience));
+        last = path.get(length - 1);
+        successor = position < 0 ? NOBODY : path.get((position + 1) % length);
+        predecessor = position < 0 ? NOBODY : path.get((position + length - 1) % length);
     }
 
+    /** The first ring of a view, with all its members. */
+    static RingTopology of(View view, MemberId self, int resilience) {
+        return new RingTopology(view, RingId.firstOf(view), self, resilience, new BitSet());
+    }
+
+    View view() {
+        return view;
+    }
+
+    RingId id() {
+        return id;
+    }
+
+    /** This member's rank. */
+    int self() {
+        return self;
+    }
+
+    /** The size of the view, including the bypassed members. */
     int size() {
         return view.size();
     }
 
+    /** How many members are in the ring. */
+    int length() {
+        return size() - bypassed.cardinality();
+    }
+
+    int sequencer() {
+        return sequencer;
+    }
+
     int successor() {
-        return (self + 1) % size();
+        return successor;
     }
 
     int predecessor() {
-        return (self + size() - 1) % size();
+        return predecessor;
     }
 
     MemberId successorId() {
-        return id(successor());
+        return id(successor);
     }
 
     MemberId id(int rank) {
@@ -49,33 +102,64 @@ record RingTopology(View view, int self, int resilience) {
         return view.members().get(rank).ordinal();
     }
 
-    boolean isAlone() {
-        return size() == 1;
+    /** False if this member is alone or bypassed. */
+    boolean hasNeighbours() {
+        return successor != NOBODY;
+    }
+
+    boolean hasBypassed() {
+        return !bypassed.isEmpty();
+    }
+
+    boolean isBypassed(int rank) {
+        return bypassed.get(rank);
+    }
+
+    boolean isSelfBypassed() {
+        return bypassed.get(self);
+    }
+
+    /** A copy of the ranks of the bypassed members. */
+    BitSet bypassed() {
+        return (BitSet) bypassed.clone();
+    }
+
+    List<MemberId> ids(BitSet ranks) {
+        List<MemberId> ids = new ArrayList<>();
+        for (int rank = ranks.nextSetBit(0); rank >= 0; rank = ranks.nextSetBit(rank + 1)) {
+            ids.add(id(rank));
+        }
+        return ids;
+    }
+
+    /** True if a member covers every stable block: it is in the ring, between the sequencer and the stabilizer. */
+    boolean coversStable(int rank) {
+        return rank <= stabilizer && !bypassed.get(rank);
     }
 
     boolean isSequencer() {
-        return self == SEQUENCER;
+        return self == sequencer;
     }
 
     /** True for the stabilizer, which declares blocks stable: the last of the members that must hold them. */
     boolean isStabilizer() {
-        return self == resilience;
+        return self == stabilizer;
     }
 
-    /** True for the last member of the ring, which is the first to know that all members hold a block. */
+    /** True for the last member of the ring, which is the first to know that the whole ring holds a block. */
     boolean isLast() {
-        return self == size() - 1;
+        return self == last;
     }
 
     boolean successorIsSequencer() {
-        return successor() == SEQUENCER;
+        return successor == sequencer;
     }
 
     boolean successorIsStabilizer() {
-        return successor() == resilience;
+        return successor == stabilizer;
     }
 
     boolean successorIsLast() {
-        return successor() == size() - 1;
+        return successor == last;
     }
 }

@@ -12,7 +12,7 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
 
-/** One view of the ring at one member, from its installation to the decision on how it ends. */
+/** One ring at one member, from its installation to the decision on how it ends. A view has one ring, and another for each bypass and return. */
 final class RingView {
 
     private static final long SAY_AGAIN_NANOS = 50_000_000L;
@@ -34,6 +34,17 @@ final class RingView {
     private final ReadIndex reads;
     private final Shared shared;
     private final StrandedMember stranded;
+    private final Backlog backlog;
+    private final ResponseMonitor monitor;
+    private final BypassPolicy bypass;
+    private final CatchUp catchUp;
+
+    /** The bypassed members that are not known to have entered this ring. */
+    private final BitSet absent;
+
+    /** What this ring counts toward the limit of the backlogs, after it has ended. */
+    private long keptBytes;
+
     private Ballot seen = Ballot.NONE;
     private boolean asked;
     private boolean outdated;
@@ -43,8 +54,9 @@ final class RingView {
     private long tickNanos;
     private long frozenNanos = Long.MAX_VALUE;
 
-    /** What all views of one protocol instance share. */
-    record Shared(RingSettings settings, MemberStatus status, ReadIndex reads, ProtocolContext context) {}
+    /** What all rings of one protocol instance share. */
+    record Shared(
+            RingSettings settings, MemberStatus status, ReadIndex reads, BacklogLimit limit, ProtocolContext context) {}
 
     RingView(RingTopology topology, long nextIndex, Shared shared) {
         this.topology = topology;
@@ -53,14 +65,26 @@ final class RingView {
         reads = shared.reads();
         context = shared.context();
         sender = new ViewChangeSender(topology, context);
-        log = new ViewLog(topology, nextIndex, context);
+        log = new ViewLog(topology, nextIndex, shared.limit(), context);
+        backlog = log.backlog();
         data = new DataFrame(log);
-        successor = new SuccessorSender(log, context, MessageKind.of(topology.view()));
+        successor = new SuccessorSender(log, context);
         handshake = new SuccessorHandshake(successor, topology, context);
         collector = new VoteCollector(topology, context);
         acceptor = new ViewChangeAcceptor(log, sender, status);
+        monitor = new ResponseMonitor(log, status, context);
+        bypass = new BypassPolicy(topology, shared.settings(), status);
+        catchUp = new CatchUp(log, acceptor, monitor, context);
+        absent = topology.bypassed();
+        absent.clear(topology.self());
         coordinator = new ViewChangeCoordinator(
-                acceptor, topology, status, sender, context, shared.settings().resilience());
+                acceptor,
+                topology,
+                status,
+                sender,
+                context,
+                bypass,
+                shared.settings().resilience());
         stranded = new StrandedMember(acceptor, topology, status, context);
     }
 
@@ -102,19 +126,57 @@ final class RingView {
         return sender;
     }
 
-    /** True if all members are known to have entered this view: they have all covered a number. */
+    /** True if all members are known to have entered this ring: they have covered a number, or sent a probe. */
     boolean everybodyEntered() {
-        return log.everywhere() > 0;
+        return log.everywhere() > 0 && absent.isEmpty();
     }
 
-    /** Creates the next view, as decided. */
+    /** True if this member can take one more block of its own. */
+    boolean hasRoom() {
+        if (!topology.hasBypassed()) {
+            return log.hasRoom(shared.settings().windowBytes());
+        }
+        long shareBytes = shared.limit().allowanceBytes() / topology.length();
+        return !topology.isSelfBypassed()
+                && log.hasRoom((int) Math.max(0, Math.min(shared.settings().windowBytes(), shareBytes)));
+    }
+
+    /** Creates the next ring, as decided. */
     RingView next(ViewProposal settled, MemberId self) {
-        View next = settled.nextView(view(), log.nextIndex());
-        return new RingView(RingTopology.of(next, self, shared.settings().resilience()), next.index() + 1, shared);
+        boolean keepsView = settled.keeps(view());
+        View next = keepsView ? view() : settled.nextView(view(), log.nextIndex());
+        RingId id = keepsView ? topology.id().next() : RingId.firstOf(next);
+        RingView following = new RingView(
+                new RingTopology(next, id, self, shared.settings().resilience(), settled.bypassed()),
+                keepsView ? log.nextIndex() : next.index() + 1,
+                shared);
+        following.log.follow(log);
+        return following;
+    }
+
+    /** This ring has ended, and is kept until a bypassed member has passed it. */
+    void keepForLong() {
+        keptBytes = log.moveToHeap() + (long) Backlog.ENTRY_BYTES * topology.size();
+        shared.limit().changed(keptBytes);
+    }
+
+    /** A member needs nothing more of this ring. */
+    void forget(MemberId member) {
+        int rank = view().rankOf(member);
+        if (rank >= 0) {
+            backlog.forget(rank);
+        }
+    }
+
+    /** Releases all blocks. */
+    void close() {
+        log.clear();
+        shared.limit().changed(-keptBytes);
+        keptBytes = 0;
     }
 
     /**
-     * Enters the view with blocks that an earlier one left undelivered. Those with level {@code BEST_EFFORT} were
+     * Enters the ring with blocks that an earlier one left undelivered. Those with level {@code BEST_EFFORT} were
      * delivered there on first receipt. Takes over the caller's references to the blocks.
      */
     void enter(List<Block> pending, long nowNanos) {
@@ -123,8 +185,16 @@ final class RingView {
             log.resume(own(block));
             block.slab().release();
         }
+        if (topology.hasBypassed() && !topology.isSelfBypassed()) {
+            // A new view has cleared the record. Nothing waits for it: bypassed members alone are no quorum anyway.
+            List<MemberId> bypassed = topology.ids(topology.bypassed());
+            for (MemberId member : bypassed) {
+                status.leftOut(member);
+            }
+            context.leavesOut(bypassed);
+        }
         handshake.begin(nowNanos);
-        if (!topology.isAlone()) {
+        if (topology.hasNeighbours()) {
             sender.ready(topology.predecessor(), 0, log);
         }
     }
@@ -138,7 +208,7 @@ final class RingView {
             log.advance(0, 0);
             successor.flush();
         }
-        if (!topology.isAlone() && successor.isReady()) {
+        if (topology.hasNeighbours() && successor.isReady()) {
             // A successor that is still in the previous view would drop them.
             collector.flush();
         }
@@ -146,7 +216,7 @@ final class RingView {
     }
 
     void linkUp(MemberId peer, long nowNanos) {
-        if (!topology.isAlone() && peer.equals(topology.successorId())) {
+        if (topology.hasNeighbours() && peer.equals(topology.successorId())) {
             handshake.greet(nowNanos);
         }
         reads.sayAgain();
@@ -154,12 +224,13 @@ final class RingView {
     }
 
     void linkDown(MemberId peer, long nowNanos) {
-        if (!topology.isAlone() && peer.equals(topology.successorId())) {
+        if (topology.hasNeighbours() && peer.equals(topology.successorId())) {
             handshake.interrupted(nowNanos);
         }
     }
 
     void frame(ReceivedFrame frame, long nowNanos) {
+        monitor.heard(frame.from());
         switch (frame.kind()) {
             case MessageKind.DATA -> data(frame);
             case MessageKind.HELLO -> hello(frame);
@@ -179,15 +250,24 @@ final class RingView {
             }
             case MessageKind.READ -> reads.asked(this, frame);
             case MessageKind.RUNNING -> reads.running(this, frame);
+            case MessageKind.PROBE -> probe(frame, nowNanos);
+            case MessageKind.CATCH_UP -> catchUp(frame.from(), frame.in());
+            case MessageKind.BACKLOG -> backlog(frame, nowNanos);
             case MessageKind.OUTDATED -> outdated = true;
             default -> throw new MalformedException("unknown frame kind: " + frame.kind());
         }
     }
 
-    /** Answers a member that is still in this view, which ended here. */
+    /** Answers a member that is still in this ring, which ended here. */
     void answerStraggler(MemberId from, int kind, ByteReader in) {
+        int rank = view().rankOf(from);
+        if (kind == MessageKind.PROBE && rank >= 0) {
+            backlog.confirm(rank, Probe.read(in, topology.size()).delivered());
+        }
         if (kind == MessageKind.FETCH) {
             fetch(from, in);
+        } else if (kind == MessageKind.CATCH_UP && rank >= 0) {
+            catchUp(rank, in);
         } else if (Straggler.asks(kind)) {
             Optional<ViewProposal> settled = settled();
             if (settled.isPresent()) {
@@ -211,6 +291,9 @@ final class RingView {
             handshake.tick(nowNanos);
         }
         collector.tick(nowNanos);
+        if (monitor.isDue(nowNanos) && monitor.tick(needForProbes(nowNanos), nowNanos)) {
+            periodEnded(nowNanos);
+        }
         coordinator.yieldTo(acceptor.promised());
         acceptor.proceedIfWaiting(nowNanos);
         if (stranded.isGivenUp(nowNanos)) {
@@ -230,12 +313,13 @@ final class RingView {
                 || reads.isAsking()
                 || status.hasComplaints()
                 || wantsChange(tickNanos);
-        return restless ? tickNanos : Long.MAX_VALUE;
+        return Math.min(restless ? tickNanos : Long.MAX_VALUE, monitor.nextDeadlineNanos());
     }
 
     Map<String, String> statistics() {
         Map<String, String> all = new TreeMap<>();
-        all.put("ring.leader", view().oldest().id().toString());
+        all.put("ring.leader", topology.id(topology.sequencer()).toString());
+        all.put("ring.bypassed", String.valueOf(topology.size() - topology.length()));
         all.put("ring.resent.blocks", String.valueOf(successor.resentBlocks()));
         all.put("ring.rank", String.valueOf(topology.self()));
         all.put("ring.stable", String.valueOf(log.stable()));
@@ -254,19 +338,83 @@ final class RingView {
     }
 
     private boolean wantsChange(long nowNanos) {
-        return asked || acceptor.isFrozen() || status.wantsChange(view(), nowNanos);
+        return asked || acceptor.isFrozen() || bypass.wantsChange() || status.wantsChange(topology, nowNanos);
+    }
+
+    private ResponseMonitor.Need needForProbes(long nowNanos) {
+        if (topology.hasBypassed() || status.hasLeftOut() && !acceptor.isFrozen()) {
+            return ResponseMonitor.Need.ALWAYS;
+        }
+        boolean waits = bypass.isPossible() && (log.isWaiting() || wantsChange(nowNanos));
+        return waits ? ResponseMonitor.Need.IF_STUCK : ResponseMonitor.Need.NONE;
+    }
+
+    private void periodEnded(long nowNanos) {
+        bypass.update(monitor, backlog);
+        if (topology.isSelfBypassed()) {
+            catchUp.tick(nowNanos);
+        } else if (topology.hasBypassed()) {
+            shared.limit().tick(nowNanos);
+            if (shared.limit().isExhausted()) {
+                complainOfLaggards();
+            }
+        }
+    }
+
+    private void complainOfLaggards() {
+        for (int rank = 0; rank < topology.size(); rank++) {
+            boolean lags = absent.get(rank)
+                    || 2 * backlog.lagBytes(rank) >= shared.limit().bytes();
+            if (topology.isBypassed(rank) && lags) {
+                context.complain(
+                        topology.id(rank), "the ring bypasses it, and it has missed more than ring.backlog.bytes");
+            }
+        }
+    }
+
+    private void probe(ReceivedFrame frame, long nowNanos) {
+        Probe probe = Probe.read(frame.in(), topology.size());
+        int rank = frame.from();
+        monitor.probed(rank, probe, nowNanos);
+        if (topology.isBypassed(rank)) {
+            absent.clear(rank);
+            backlog.confirm(rank, probe.delivered());
+            // Its lag is known best at this moment.
+            bypass.update(monitor, backlog);
+        } else if (!acceptor.isFrozen() && status.includes(topology.id(rank))) {
+            // Not while frozen: this member may just have agreed to leave it out again.
+            context.includes(topology.id(rank));
+        }
+    }
+
+    private void catchUp(int from, ByteReader in) {
+        long first = in.getCounter();
+        long stable = in.getCounter();
+        in.atEnd();
+        in.check(topology.isBypassed(from), "a member of the ring asks for the backlog");
+        // A frozen member gets no watermarks, but all blocks before a proposal's cut are stable.
+        log.deliverStable(stable);
+        if (backlog.has(first)) {
+            sender.backlog(from, backlog, first, log.everywhere());
+        }
+    }
+
+    private void backlog(ReceivedFrame frame, long nowNanos) {
+        frame.in().check(topology.isSelfBypassed(), "a backlog was sent to a member of the ring");
+        long before = log.numbers().known();
+        data.takeBacklog(frame.in());
+        catchUp.answered(frame.from(), log.numbers().known() > before, nowNanos);
     }
 
     private void takePart(long nowNanos) {
-        int candidate = status.oldestLeft(view(), topology.self());
+        int candidate = coordinator.candidate();
         if (candidate != topology.self()) {
             if (nowNanos >= requestDueNanos) {
                 requestDueNanos = nowNanos + SAY_AGAIN_NANOS;
                 sender.request(candidate, acceptor.promised(), status, nowNanos);
             }
             reportStall(candidate, nowNanos);
-        } else if (nowNanos >= standBackUntilNanos
-                || status.isGone(view(), acceptor.promised().coordinator())) {
+        } else if (nowNanos >= standBackUntilNanos || coordinator.isAbandoned(acceptor.promised())) {
             coordinator.begin(seen, nowNanos);
         }
     }

@@ -43,7 +43,7 @@ final class SuccessorHandshake {
     /** This member has entered the view. */
     void begin(long nowNanos) {
         patientFromNanos = nowNanos;
-        if (!ring.isAlone()) {
+        if (ring.hasNeighbours()) {
             greet(nowNanos);
         }
     }

@@ -24,7 +24,7 @@ final class SuccessorSender {
     private final ViewLog log;
     private final RingTopology ring;
     private final ProtocolContext context;
-    private final MessageKind wire;
+    private final RingId wire;
     private final long[] begunSeq;
     private final long[] sentSeq;
     private final long[] nextSeq;
@@ -36,11 +36,11 @@ final class SuccessorSender {
     private int session;
     private long resentBlocks;
 
-    SuccessorSender(ViewLog log, ProtocolContext context, MessageKind wire) {
+    SuccessorSender(ViewLog log, ProtocolContext context) {
         this.log = log;
         this.ring = log.ring();
         this.context = context;
-        this.wire = wire;
+        this.wire = ring.id();
         begunSeq = new long[ring.size()];
         sentSeq = new long[ring.size()];
         nextSeq = new long[ring.size()];
@@ -48,12 +48,12 @@ final class SuccessorSender {
 
     /** True if the successor is in the view and has said from where to send. */
     boolean isReady() {
-        return ready || ring.isAlone();
+        return ready || !ring.hasNeighbours();
     }
 
     /** Asks the successor from where to send, on a new link or again. */
     void hello() {
-        if (!ring.isAlone()) {
+        if (ring.hasNeighbours()) {
             ready = false;
             session++;
             askAgain();

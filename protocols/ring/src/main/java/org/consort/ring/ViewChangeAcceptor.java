@@ -66,6 +66,7 @@ final class ViewChangeAcceptor {
     UndeliveredTail salvage() {
         List<Long> standing = List.of(
                 ring.view().number(),
+                ring.id().ring(),
                 (long) acceptedBallot.attempt(),
                 (long) acceptedBallot.coordinator(),
                 log.covered());
@@ -84,6 +85,11 @@ final class ViewChangeAcceptor {
     /** True if the decision is known, but this member lacks blocks that it would have to deliver for it. */
     boolean isStranded() {
         return decided && settled().isEmpty();
+    }
+
+    /** The number before the cut that this member waits for, which every member of the ring covers; 0 if there is no cut. */
+    long stableBeforeCut() {
+        return pending == null ? 0 : pending.firstNumber() - 1;
     }
 
     /** Drops the decision, since no member is left that holds the missing blocks. */
@@ -178,7 +184,7 @@ final class ViewChangeAcceptor {
     }
 
     private void fetch(ViewProposal proposal, long nowNanos) {
-        if (nowNanos < fetchDueNanos) {
+        if (nowNanos < fetchDueNanos || !log.reaches(proposal)) {
             return;
         }
         fetchDueNanos = nowNanos + FETCH_AGAIN_NANOS;

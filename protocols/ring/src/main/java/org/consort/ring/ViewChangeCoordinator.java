@@ -14,7 +14,7 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the end of one view: flush, propose, install. Any member may do this; ballots keep two coordinators from
+ * Coordinates the end of one ring: flush, propose, install. Any member may do this; ballots keep two coordinators from
  * deciding different things (Lamport 1998). If a member reports an accepted proposal, the coordinator proposes that one
  * again and never replaces it.
  *
@@ -31,13 +31,15 @@ final class ViewChangeCoordinator {
     private final MemberStatus status;
     private final ViewChangeSender sender;
     private final ProtocolContext context;
+    private final BypassPolicy bypass;
     private final int resilience;
     private final Map<Integer, FlushReport> reports = new HashMap<>();
     private final BitSet accepts = new BitSet();
     /** The members whose answer is due, since {@link #beganNanos} at least. */
     private BitSet awaited = new BitSet();
 
-    private BitSet goneAtProposal = new BitSet();
+    private BitSet unawaitedAtProposal = new BitSet();
+    private BitSet bypassedAtProposal = new BitSet();
     private BitSet crashedAtProposal = new BitSet();
     private Ballot ballot = Ballot.NONE;
     private @Nullable ViewProposal proposal;
@@ -56,7 +58,9 @@ final class ViewChangeCoordinator {
             MemberStatus status,
             ViewChangeSender sender,
             ProtocolContext context,
+            BypassPolicy bypass,
             int resilience) {
+        this.bypass = bypass;
         this.acceptor = acceptor;
         this.ring = ring;
         this.status = status;
@@ -77,6 +81,28 @@ final class ViewChangeCoordinator {
     /** True if this member itself decided how the view ends: it may be the only one that knows. */
     boolean hasSettled() {
         return settled;
+    }
+
+    /** Rank of the member that should coordinate: the oldest one that stays in the ring, or else the oldest that is not gone. */
+    int candidate() {
+        BitSet passedOver = status.gone(ring.view());
+        int oldest = passedOver.nextClearBit(0);
+        passedOver.or(bypass.choose(passedOver));
+        passedOver.or(ring.bypassed());
+        int oldestInRing = passedOver.nextClearBit(0);
+        return oldestInRing < ring.size() ? oldestInRing : Math.min(oldest, ring.self());
+    }
+
+    /** True if the member that started this ballot is not expected to finish it. */
+    boolean isAbandoned(Ballot other) {
+        BitSet absent = status.gone(ring.view());
+        absent.or(bypass.choose(absent));
+        for (int rank = absent.nextSetBit(0); rank >= 0; rank = absent.nextSetBit(rank + 1)) {
+            if (ring.ordinal(rank) == other.coordinator()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Starts a ballot that is higher than all seen. */
@@ -139,7 +165,7 @@ final class ViewChangeCoordinator {
             return;
         }
         BitSet staying = reported();
-        staying.andNot(gone(nowNanos));
+        staying.andNot(unawaited(nowNanos));
         // Suspected members do not count, even if they answer: the next view would have fewer copies of the state.
         boolean enoughStay = permits(staying);
         useReports(enoughStay, staying);
@@ -162,11 +188,13 @@ final class ViewChangeCoordinator {
             return;
         }
         proposal = chosen;
-        goneAtProposal = gone(nowNanos);
+        unawaitedAtProposal = unawaited(nowNanos);
+        bypassedAtProposal = bypassed(nowNanos);
         crashedAtProposal = crashed();
         beganNanos = nowNanos;
         sayDueNanos = nowNanos;
-        if (acceptor.propose(ring.self(), ballot, new ViewChangeAcceptor.Asked(chosen, goneAtProposal), nowNanos)) {
+        if (acceptor.propose(
+                ring.self(), ballot, new ViewChangeAcceptor.Asked(chosen, unawaitedAtProposal), nowNanos)) {
             accepts.set(ring.self());
         }
     }
@@ -176,7 +204,8 @@ final class ViewChangeCoordinator {
      * only, until the others had received it again.
      */
     private boolean othersMayReturn(BitSet staying, long nowNanos) {
-        return status.mayReturn(nowNanos) && silentBeside(staying) > 0;
+        return status.mayReturn(nowNanos)
+                && silentBeside(staying) > bypassed(nowNanos).cardinality();
     }
 
     /** Members that want to leave have to wait for another view if the others do not outnumber the silent ones without them. */
@@ -217,7 +246,7 @@ final class ViewChangeCoordinator {
     }
 
     private void settle(ViewProposal proposed, long nowNanos) {
-        if (!isWithin(gone(nowNanos), goneAtProposal) || !isWithin(crashed(), crashedAtProposal)) {
+        if (!isWithin(unawaited(nowNanos), unawaitedAtProposal) || !isWithin(crashed(), crashedAtProposal)) {
             // The blocks that only a dead member held are lost, even if it was suspected before: they can't be fetched
             // from it any more.
             begin(ballot, nowNanos);
@@ -249,7 +278,7 @@ final class ViewChangeCoordinator {
             if (proposed == null && (stalled || asksAgain || !reports.containsKey(rank))) {
                 sender.flush(rank, ballot);
             } else if (proposed != null && !accepts.get(rank)) {
-                sender.propose(rank, ballot, new ViewChangeAcceptor.Asked(proposed, goneAtProposal));
+                sender.propose(rank, ballot, new ViewChangeAcceptor.Asked(proposed, unawaitedAtProposal));
             }
         }
         complain(nowNanos);
@@ -257,7 +286,7 @@ final class ViewChangeCoordinator {
 
     /** Complains of members that do not answer. One that could not be reached until now has as much time as the others. */
     private void complain(long nowNanos) {
-        BitSet due = gone(nowNanos);
+        BitSet due = unawaited(nowNanos);
         due.flip(0, ring.size());
         due.andNot(proposal == null ? reported() : accepts);
         if (!isWithin(due, awaited)) {
@@ -292,17 +321,21 @@ final class ViewChangeCoordinator {
         List<Member> next = new ArrayList<>();
         boolean[] leaving = new boolean[view.size()];
         BitSet answering = reported();
-        answering.andNot(gone(nowNanos));
-        boolean mayLeave = mayLeaveNow(answering);
+        answering.andNot(unawaited(nowNanos));
+        BitSet bypassed = bypassed(nowNanos);
+        BitSet nextBypassed = new BitSet();
+        // Joiners would not know of the bypass, and the ring might be too short without the leavers.
+        boolean mayLeave = bypassed.isEmpty() && mayLeaveNow(answering);
         for (int rank = 0; rank < view.size(); rank++) {
             MemberId id = ring.id(rank);
-            leaving[rank] = !answering.get(rank) || mayLeave && status.isLeaving(id);
+            leaving[rank] = !answering.get(rank) && !bypassed.get(rank) || mayLeave && status.isLeaving(id);
             if (!leaving[rank]) {
+                nextBypassed.set(next.size(), bypassed.get(rank));
                 next.add(view.members().get(rank));
             }
         }
-        int ordinal = addJoiners(next, view.nextOrdinal(), nowNanos);
-        return DeliveryCut.of(reports, leaving, new DeliveryCut.Next(nextLine(nowNanos), ordinal, next));
+        int ordinal = bypassed.isEmpty() ? addJoiners(next, view.nextOrdinal(), nowNanos) : view.nextOrdinal();
+        return DeliveryCut.of(reports, leaving, new DeliveryCut.Next(nextLine(nowNanos), ordinal, next, nextBypassed));
     }
 
     private int addJoiners(List<Member> next, int firstOrdinal, long nowNanos) {
@@ -341,7 +374,7 @@ final class ViewChangeCoordinator {
     private long nextLine(long nowNanos) {
         View view = ring.view();
         BitSet living = reported();
-        living.andNot(gone(nowNanos));
+        living.andNot(unawaited(nowNanos));
         long own = ((long) ballot.attempt() << Integer.SIZE) + ballot.coordinator();
         return mayKeepLine(living)
                 ? view.line()
@@ -362,7 +395,7 @@ final class ViewChangeCoordinator {
     }
 
     private boolean permits(BitSet present) {
-        return Quorum.permits(ring.view(), present, dead(present), resilience);
+        return Quorum.permits(ring, present, dead(present), resilience);
     }
 
     /** A dead member that did not leave out one of the present members took part in no decision without them. */
@@ -384,6 +417,17 @@ final class ViewChangeCoordinator {
             ranks.set(rank);
         }
         return ranks;
+    }
+
+    /** The members that the next ring does without: they are excluded or bypassed. */
+    private BitSet unawaited(long nowNanos) {
+        BitSet ranks = gone(nowNanos);
+        ranks.or(bypass.choose(ranks));
+        return ranks;
+    }
+
+    private BitSet bypassed(long nowNanos) {
+        return bypass.choose(gone(nowNanos));
     }
 
     private BitSet gone(long nowNanos) {
@@ -409,16 +453,17 @@ final class ViewChangeCoordinator {
     }
 
     private boolean answeredByAllAwaited(long nowNanos) {
-        BitSet awaited = gone(nowNanos);
+        BitSet awaited = unawaited(nowNanos);
         awaited.flip(0, ring.size());
         awaited.andNot(reported());
         return awaited.isEmpty();
     }
 
     private boolean acceptedByAllAwaited(ViewProposal proposed, long nowNanos) {
+        BitSet unawaited = unawaited(nowNanos);
+        unawaited.or(bypassedAtProposal);
         for (int rank = 0; rank < ring.size(); rank++) {
-            MemberId id = ring.id(rank);
-            if (!accepts.get(rank) && proposed.contains(id) && !status.mustGo(ring.view(), id, nowNanos)) {
+            if (!accepts.get(rank) && proposed.contains(ring.id(rank)) && !unawaited.get(rank)) {
                 return false;
             }
         }
@@ -463,9 +508,10 @@ final class ViewChangeCoordinator {
     }
 
     private String bound(BitSet present) {
-        return Quorum.permitsByPolicy(ring.view(), present, dead(present))
-                ? "ring.resilience = " + resilience
-                        + ", because delivered messages may exist only on the missing members"
-                : "policy " + ring.view().policy();
+        if (!Quorum.permitsByPolicy(ring.view(), present, dead(present))) {
+            return "policy " + ring.view().policy();
+        }
+        String rule = resilience == RingSettings.ALL ? "a ring that bypassed them" : "ring.resilience = " + resilience;
+        return rule + ", because delivered messages may exist only on the missing members";
     }
 }

@@ -16,12 +16,12 @@ final class ViewChangeSender {
 
     private final RingTopology ring;
     private final ProtocolContext context;
-    private final MessageKind wire;
+    private final RingId wire;
 
     ViewChangeSender(RingTopology ring, ProtocolContext context) {
         this.ring = ring;
         this.context = context;
-        this.wire = MessageKind.of(ring.view());
+        this.wire = ring.id();
     }
 
     void request(int to, Ballot promised, MemberStatus status, long nowNanos) {
@@ -95,6 +95,7 @@ final class ViewChangeSender {
                     accepted.unawaited().get(rank) || !accepted.proposal().contains(id);
             if (without && !status.hasDiedInContact(id) && rank != ring.self()) {
                 leftOut.add(id);
+                status.leftOut(id);
             }
         }
         return leftOut.isEmpty() || context.leavesOut(leftOut);
@@ -148,6 +149,13 @@ final class ViewChangeSender {
                 return;
             }
         }
+    }
+
+    /** Answers a bypassed member that asks for the blocks from this number on. */
+    void backlog(int to, Backlog backlog, long first, long everywhere) {
+        Frame frame = wire.begin(context.frame(), MessageKind.BACKLOG);
+        backlog.write(frame, first, to, everywhere);
+        send(to, frame);
     }
 
     void ready(int to, int session, ViewLog log) {

@@ -8,18 +8,19 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * What one member holds of one view: blocks, their numbers, and how far each is known, covered, stable and delivered.
+ * What one member holds of one ring: blocks, their numbers, and how far each is known, covered, stable and delivered.
  *
  * <p>There are three watermarks over the numbers. <i>covered</i>: number and block are held here. Since a member passes
  * on only covered numbers, they are held at all ranks from the sequencer to here. <i>stable</i>: covered at the
  * stabilizer, so the block survives and may be delivered. <i>everywhere</i>: covered at the last rank, so no member
- * needs the block from here any more.
+ * of the ring needs the block from here any more. Bypassed members get it from the {@link Backlog}.
  */
 final class ViewLog {
 
     private final RingTopology ring;
     private final ProtocolContext context;
     private final OriginLog[] origins;
+    private final Backlog backlog;
     private final BlockOrder numbers = new BlockOrder();
     private final long[] coveredSeq;
     private final long[] deliveredSeq;
@@ -30,7 +31,8 @@ final class ViewLog {
     private long delivered;
     private long nextIndex;
 
-    ViewLog(RingTopology ring, long nextIndex, ProtocolContext context) {
+    ViewLog(RingTopology ring, long nextIndex, BacklogLimit limit, ProtocolContext context) {
+        this.backlog = new Backlog(ring, limit);
         this.ring = ring;
         this.context = context;
         this.nextIndex = nextIndex;
@@ -49,6 +51,10 @@ final class ViewLog {
 
     OriginLog origin(int rank) {
         return origins[rank];
+    }
+
+    Backlog backlog() {
+        return backlog;
     }
 
     BlockOrder numbers() {
@@ -86,9 +92,19 @@ final class ViewLog {
         return own.heldBytes() < windowBytes && own.held() - own.released() < NumberRange.LIMIT / origins.length;
     }
 
+    /** True if this member holds blocks that have not been around the ring yet. */
+    boolean isWaiting() {
+        for (OriginLog origin : origins) {
+            if (origin.held() > origin.released()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** True if the order of a proposal can follow what this member knows. Anything else is a bad frame. */
     boolean fits(ViewProposal cut) {
-        if (cut.firstNumber() < 1 || cut.firstNumber() > numbers.known() + 1) {
+        if (cut.firstNumber() < 1 || !reaches(cut) && !ring.isSelfBypassed()) {
             return false;
         }
         long[] needed = cut.neededSeqs(origins.length);
@@ -98,6 +114,11 @@ final class ViewLog {
             }
         }
         return true;
+    }
+
+    /** True if this member knows the order before a cut. Only a bypassed member may not. */
+    boolean reaches(ViewProposal cut) {
+        return cut.firstNumber() <= numbers.known() + 1;
     }
 
     /** True if this member can continue from what its successor holds: nothing that the successor lacks was released. */
@@ -120,9 +141,22 @@ final class ViewLog {
     /** Adds a block of this origin, and delivers it at once if its level is {@code BEST_EFFORT}. */
     void take(int origin, Block block) {
         append(origin, block);
-        seenSeq[origin] = origins[origin].held();
-        if (block.level() == Delivery.BEST_EFFORT) {
-            context.deliver(block, nextIndex - 1);
+        if (origins[origin].held() > seenSeq[origin]) {
+            seenSeq[origin] = origins[origin].held();
+            if (block.level() == Delivery.BEST_EFFORT) {
+                context.deliver(block, nextIndex - 1);
+            }
+        }
+    }
+
+    /**
+     * Takes over which blocks this member has received in the last ring, but which were not in its cut. Their origins send them first in this
+     * ring, and those of level {@code BEST_EFFORT} must not be delivered again. Only a member that was bypassed can have such blocks of others.
+     */
+    void follow(ViewLog last) {
+        for (int origin = 0; origin < origins.length; origin++) {
+            int before = last.ring.view().rankOf(ring.id(origin));
+            seenSeq[origin] = before < 0 ? 0 : Math.max(0, last.seenSeq[before] - last.deliveredSeq[before]);
         }
     }
 
@@ -145,6 +179,11 @@ final class ViewLog {
         }
         deliverTo(Math.min(stable, covered));
         release();
+    }
+
+    /** Delivers numbers that are known to be stable. Unlike {@link #advance}, this is safe at a frozen member. */
+    void deliverStable(long number) {
+        deliverTo(Math.min(number, covered));
     }
 
     /** Replaces the order of this member by the one that the view change decided, and delivers all of it. */
@@ -199,11 +238,22 @@ final class ViewLog {
         return blocks;
     }
 
+    /** Replaces all blocks by copies on the heap, and returns their size. */
+    long moveToHeap() {
+        long bytes = 0;
+        for (OriginLog origin : origins) {
+            origin.moveToHeap();
+            bytes += origin.heldBytes();
+        }
+        return bytes;
+    }
+
     /** Releases all blocks. */
     void clear() {
         for (OriginLog origin : origins) {
             origin.clear();
         }
+        backlog.clear();
     }
 
     /** Whether this member holds every block that the order of a proposal needs. */
@@ -214,7 +264,7 @@ final class ViewLog {
                 return false;
             }
         }
-        return true;
+        return reaches(cut);
     }
 
     private void cover() {
@@ -240,6 +290,7 @@ final class ViewLog {
             int origin = numbers.originOf(delivered + 1);
             Block block = origins[origin].at(++deliveredSeq[origin]);
             delivered++;
+            backlog.add(origin, deliveredSeq[origin], block);
             deliver(block, deliveredSeq[origin] <= seenSeq[origin]);
         }
     }

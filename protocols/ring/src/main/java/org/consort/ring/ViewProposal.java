@@ -1,5 +1,6 @@
 package org.consort.ring;
 
+import java.util.BitSet;
 import java.util.List;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -9,13 +10,14 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
 
 /**
- * A proposal for the end of a view: the order to deliver before the next view, and that view. One proposal is decided
- * for a view, no matter which member proposed it.
+ * A proposal for the end of a ring: the order to deliver before the next ring, and that ring. One proposal is decided
+ * for a ring, no matter which member proposed it. If the members stay the same, so does the view.
  *
  * @param line line of the next view
  * @param nextOrdinal next ordinal of the next view
  * @param members members of the next view
- * @param firstNumber the number at which {@code ranges} begin; all members know and hold everything before it
+ * @param bypassed by rank in the next view: the members that the next ring bypasses
+ * @param firstNumber the number at which {@code ranges} begin; all members of the ring know and hold everything before it
  * @param ranges the rest of the order of this view, to its end
  * @param baseSeqs by rank of the origin: the last block before {@code firstNumber}
  * @param donors by rank of the origin: rank of a member that holds its blocks up to the end
@@ -24,6 +26,7 @@ record ViewProposal(
         long line,
         int nextOrdinal,
         List<Member> members,
+        BitSet bypassed,
         long firstNumber,
         List<NumberRange> ranges,
         long[] baseSeqs,
@@ -42,12 +45,17 @@ record ViewProposal(
     ViewProposal from(int donor) {
         int[] all = new int[donors.length];
         java.util.Arrays.fill(all, donor);
-        return new ViewProposal(line, nextOrdinal, members, firstNumber, ranges, baseSeqs, all);
+        return new ViewProposal(line, nextOrdinal, members, bypassed, firstNumber, ranges, baseSeqs, all);
     }
 
     /** The same proposal on another line. */
     ViewProposal onLine(long other) {
-        return new ViewProposal(other, nextOrdinal, members, firstNumber, ranges, baseSeqs, donors);
+        return new ViewProposal(other, nextOrdinal, members, bypassed, firstNumber, ranges, baseSeqs, donors);
+    }
+
+    /** True if the next ring belongs to the same view. */
+    boolean keeps(View view) {
+        return line == view.line() && nextOrdinal == view.nextOrdinal() && members.size() == view.size();
     }
 
     View nextView(View last, long index) {
@@ -66,6 +74,7 @@ record ViewProposal(
     void write(Frame frame) {
         frame.putLong(line).putInt(nextOrdinal);
         MemberCodec.write(frame, members);
+        RankVector.writeRanks(frame, bypassed, members.size());
         frame.putLong(firstNumber);
         NumberRange.write(frame, ranges);
         RankVector.write(frame, baseSeqs);
@@ -79,6 +88,8 @@ record ViewProposal(
         int nextOrdinal = in.getInt();
         List<Member> members = MemberCodec.readAll(in, RingTopology.MEMBER_LIMIT);
         in.check(!members.isEmpty(), "a view without members");
+        BitSet bypassed = RankVector.readRanks(in, members.size());
+        in.check(2 * bypassed.cardinality() < members.size(), "a ring without a majority of its view");
         long first = in.getCounter();
         List<NumberRange> ranges = NumberRange.read(in, size);
         long[] base = RankVector.read(in, size);
@@ -86,6 +97,6 @@ record ViewProposal(
         for (int rank = 0; rank < size; rank++) {
             donors[rank] = RankVector.rank(in, size);
         }
-        return new ViewProposal(line, nextOrdinal, members, first, ranges, base, donors);
+        return new ViewProposal(line, nextOrdinal, members, bypassed, first, ranges, base, donors);
     }
 }

@@ -33,7 +33,7 @@ final class VoteCollector {
 
     private final RingTopology ring;
     private final ProtocolContext context;
-    private final MessageKind wire;
+    private final RingId wire;
     private final Map<Long, ByteBuffer> own = bounded();
     private final Map<Long, Long> dueNanos = bounded();
     private final Map<Long, Map<Integer, ByteBuffer>> waiting = bounded();
@@ -43,7 +43,7 @@ final class VoteCollector {
     VoteCollector(RingTopology ring, ProtocolContext context) {
         this.ring = ring;
         this.context = context;
-        this.wire = MessageKind.of(ring.view());
+        this.wire = ring.id();
     }
 
     void answer(long voteId, ByteBuffer answer) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class DeliveryCutTest {
 
     private static final DeliveryCut.Next NEXT =
-            new DeliveryCut.Next(1, 9, List.of(new Member(1, new MemberId("b", 1), Map.of(), Map.of())));
+            new DeliveryCut.Next(1, 9, List.of(new Member(1, new MemberId("b", 1), Map.of(), Map.of())), new BitSet());
 
     @Test
     void keeps_every_number_whose_block_a_survivor_holds() {

@@ -51,7 +51,7 @@ class DissolutionTest {
         }
         View view = new View(1, 1, 1, View.Policy.MAJORITY, List.of(), size, members);
         for (Member member : members) {
-            RingSettings settings = new RingSettings(RingSettings.ALL, 1 << 20);
+            RingSettings settings = new RingSettings(RingSettings.ALL, 1 << 20, 1 << 26);
             machines.put(member.id(), new RingProtocol(settings, member.id(), new Line(member.id())));
         }
         machines.forEach((id, machine) -> machine.start(new EpochStart(1, view, 2, List.of()), nowNanos));

@@ -18,9 +18,15 @@ class KeptProposalTest {
             RingTopology.of(view, view.members().get(0).id(), RingSettings.ALL);
     private final ViewChangeSender sender = new ViewChangeSender(ring, sent);
     private final MemberStatus status = new MemberStatus();
-    private final ViewChangeAcceptor acceptor = new ViewChangeAcceptor(new ViewLog(ring, 2, sent), sender, status);
-    private final ViewChangeCoordinator coordinator =
-            new ViewChangeCoordinator(acceptor, ring, status, sender, sent, RingSettings.ALL);
+    private final ViewChangeAcceptor acceptor = new ViewChangeAcceptor(sent.log(ring), sender, status);
+    private final ViewChangeCoordinator coordinator = new ViewChangeCoordinator(
+            acceptor,
+            ring,
+            status,
+            sender,
+            sent,
+            new BypassPolicy(ring, new RingSettings(RingSettings.ALL, 1 << 20, 1 << 26), status),
+            RingSettings.ALL);
 
     @Test
     void of_several_accepted_proposals_that_of_the_highest_ballot_is_kept() {
@@ -42,7 +48,8 @@ class KeptProposalTest {
     }
 
     private FlushReport accepted(Ballot ballot, long line) {
-        ViewProposal proposal = new ViewProposal(line, 3, view.members(), 1, List.of(), new long[3], new int[3]);
+        ViewProposal proposal =
+                new ViewProposal(line, 3, view.members(), new BitSet(), 1, List.of(), new long[3], new int[3]);
         return new FlushReport(1, List.of(), new long[3], new long[3], new BitSet(), ballot, Optional.of(proposal));
     }
 }

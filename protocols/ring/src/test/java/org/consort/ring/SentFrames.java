@@ -17,6 +17,11 @@ class SentFrames implements ProtocolContext {
     final List<Integer> kinds = new ArrayList<>();
     String stalled = "";
 
+    /** An empty log that acts through this context. */
+    ViewLog log(RingTopology ring) {
+        return new ViewLog(ring, 2, new BacklogLimit(new RingSettings(RingSettings.ALL, 1 << 20, 0)), this);
+    }
+
     @Override
     public Channel.Offer send(MemberId to, Frame frame) {
         kinds.add((int) bytesOf(frame)[0]);

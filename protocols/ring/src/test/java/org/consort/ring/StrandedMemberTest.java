@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.consort.Member;
@@ -48,10 +49,11 @@ class StrandedMemberTest {
 
     /** B knows that the view ends with a block of A, and does not hold it. */
     private ViewChangeAcceptor stranded(RingTopology ring) {
-        ViewChangeAcceptor acceptor =
-                new ViewChangeAcceptor(new ViewLog(ring, 2, sent), new ViewChangeSender(ring, sent), status);
+        ViewChangeAcceptor acceptor = new ViewChangeAcceptor(sent.log(ring), new ViewChangeSender(ring, sent), status);
         acceptor.decide(
-                new ViewProposal(1, 2, List.of(A, B), 1, List.of(new NumberRange(0, 1)), new long[2], new int[2]), 0);
+                new ViewProposal(
+                        1, 2, List.of(A, B), new BitSet(), 1, List.of(new NumberRange(0, 1)), new long[2], new int[2]),
+                0);
         assertTrue(acceptor.isStranded());
         return acceptor;
     }

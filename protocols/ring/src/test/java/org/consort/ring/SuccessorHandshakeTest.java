@@ -29,8 +29,8 @@ class SuccessorHandshakeTest {
         }
     };
     private final RingTopology ring = RingTopology.of(VIEW, A.id(), 1);
-    private final ViewLog log = new ViewLog(ring, 2, sent);
-    private final SuccessorSender successor = new SuccessorSender(log, sent, MessageKind.of(VIEW));
+    private final ViewLog log = sent.log(ring);
+    private final SuccessorSender successor = new SuccessorSender(log, sent);
     private final SuccessorHandshake handshake = new SuccessorHandshake(successor, ring, sent);
 
     private void tick(long fromMillis, long untilMillis) {

@@ -17,8 +17,8 @@ class SuccessorSenderTest {
     private static final View VIEW = new View(1, 1, 1, View.Policy.MAJORITY, List.of(), 2, List.of(A, B));
 
     private final SentFrames sent = new SentFrames();
-    private final ViewLog log = new ViewLog(RingTopology.of(VIEW, A.id(), 1), 2, sent);
-    private final SuccessorSender successor = new SuccessorSender(log, sent, MessageKind.of(VIEW));
+    private final ViewLog log = sent.log(RingTopology.of(VIEW, A.id(), 1));
+    private final SuccessorSender successor = new SuccessorSender(log, sent);
 
     @Test
     void takes_an_answer_to_its_question_and_one_unasked_at_first() {

@@ -21,7 +21,7 @@ class ViewChangeAcceptorTest {
     private final SentFrames sent = new SentFrames();
     private final RingTopology ring =
             RingTopology.of(view, view.members().get(2).id(), RingSettings.ALL);
-    private final ViewLog log = new ViewLog(ring, 2, sent);
+    private final ViewLog log = sent.log(ring);
     private final ViewChangeAcceptor acceptor =
             new ViewChangeAcceptor(log, new ViewChangeSender(ring, sent), new MemberStatus());
 
@@ -55,12 +55,12 @@ class ViewChangeAcceptorTest {
     }
 
     private ViewProposal nothing() {
-        return new ViewProposal(7, 3, view.members(), 1, List.of(), new long[3], new int[3]);
+        return new ViewProposal(7, 3, view.members(), new BitSet(), 1, List.of(), new long[3], new int[3]);
     }
 
     private ViewChangeAcceptor.Asked oneBlockOf(int origin) {
         List<NumberRange> ranges = List.of(new NumberRange(origin, 1));
         return new ViewChangeAcceptor.Asked(
-                new ViewProposal(7, 3, view.members(), 1, ranges, new long[3], new int[3]), new BitSet());
+                new ViewProposal(7, 3, view.members(), new BitSet(), 1, ranges, new long[3], new int[3]), new BitSet());
     }
 }

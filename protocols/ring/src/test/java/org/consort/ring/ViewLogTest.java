@@ -17,7 +17,7 @@ class ViewLogTest {
 
     @Test
     void the_stabilizer_declares_nothing_stable_whose_block_it_does_not_hold() {
-        ViewLog log = new ViewLog(last, 2, new SentFrames());
+        ViewLog log = new SentFrames().log(last);
         log.numbers().append(0);
         log.numbers().append(1);
         log.take(1, block(1));
@@ -33,7 +33,7 @@ class ViewLogTest {
     @Test
     void a_member_delivers_nothing_stable_before_it_holds_it() {
         RingTopology second = RingTopology.of(view, view.members().get(1).id(), RingSettings.ALL);
-        ViewLog log = new ViewLog(second, 2, new SentFrames());
+        ViewLog log = new SentFrames().log(second);
         log.numbers().append(0);
         log.advance(1, 0);
         assertEquals(0, log.delivered());

@@ -1,0 +1,149 @@
+package org.consort.ring;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.consort.spi.Frame;
+import org.consort.spi.Slab;
+import org.consort.spi.protocol.Block;
+
+/**
+ * The blocks that this member has delivered in one ring, and that a bypassed member has not confirmed yet. They are copies on the heap: the
+ * originals are in pooled buffers of the host and the transport, which must not be held for long.
+ */
+final class Backlog {
+
+    /** What the objects of one entry take, about. */
+    static final int ENTRY_BYTES = 200;
+
+    /** For a member that needs nothing from this backlog. */
+    private static final long EVERYTHING = Long.MAX_VALUE;
+
+    /** No more blocks are added to a frame of this size. */
+    private static final int FRAME_BYTES = 1 << 17;
+
+    /** @param end the size of all entries of this ring up to and including this one */
+    private record Entry(int origin, long seq, Block block, long end) {}
+
+    private final BacklogLimit limit;
+
+    /** By rank: the last number that the member has delivered. */
+    private final long[] confirmed;
+
+    private final List<Entry> entries = new ArrayList<>();
+
+    /** The number before the first entry. */
+    private long base;
+
+    private long baseBytes;
+    private long last;
+    private long lastBytes;
+    private long countedBytes;
+
+    /** The smallest confirmed number. */
+    private long needed = EVERYTHING;
+
+    Backlog(RingTopology ring, BacklogLimit limit) {
+        this.limit = limit;
+        confirmed = new long[ring.size()];
+        for (int rank = 0; rank < confirmed.length; rank++) {
+            confirmed[rank] = ring.isBypassed(rank) && rank != ring.self() ? 0 : EVERYTHING;
+            needed = Math.min(needed, confirmed[rank]);
+        }
+    }
+
+    /** A block with the same content in a slab of its own. */
+    static Block copyOf(Block block) {
+        byte[] bytes = new byte[block.length()];
+        block.slab().bytes().get(block.offset(), bytes);
+        Slab slab = Slab.of(ByteBuffer.wrap(bytes));
+        return new Block(block.origin(), block.level(), block.entries(), slab, 0, bytes.length);
+    }
+
+    /** Adds the next block that this member delivers. */
+    void add(int origin, long seq, Block block) {
+        if (++last <= needed) {
+            base = last;
+            return;
+        }
+        lastBytes += block.length() + ENTRY_BYTES;
+        entries.add(new Entry(origin, seq, copyOf(block), lastBytes));
+        count();
+    }
+
+    /** A member has delivered the numbers up to this one. */
+    void confirm(int rank, long number) {
+        confirmed[rank] = Math.max(confirmed[rank], number);
+        needed = EVERYTHING;
+        for (long each : confirmed) {
+            needed = Math.min(needed, each);
+        }
+        long upTo = Math.min(needed, last);
+        if (upTo > base) {
+            baseBytes = entry(upTo).end();
+            entries.subList(0, (int) (upTo - base)).clear();
+            base = upTo;
+            count();
+        }
+    }
+
+    /** A member needs nothing more: it is in a later ring, or no longer in the view. */
+    void forget(int rank) {
+        confirm(rank, EVERYTHING);
+    }
+
+    /** Drops all blocks. */
+    void clear() {
+        Arrays.fill(confirmed, EVERYTHING);
+        forget(0);
+    }
+
+    /** The size of the blocks that a member has not confirmed. */
+    long lagBytes(int rank) {
+        long number = Math.min(confirmed[rank], last);
+        return lastBytes - (number <= base ? baseBytes : entry(number).end());
+    }
+
+    /** True if the blocks from this number on are here, as far as this member has delivered them. */
+    boolean has(long first) {
+        return first > base;
+    }
+
+    /**
+     * Appends the body of a {@link DataFrame} with the blocks from this number on, or with none if there are none yet.
+     *
+     * @param receiver rank of the member that asked. It has its own blocks
+     */
+    void write(Frame frame, long first, int receiver, long everywhere) {
+        long end = first - 1;
+        for (int bytes = 0; end < last && bytes < FRAME_BYTES; ) {
+            bytes += entry(++end).block().length() + DataFrame.BLOCK_HEADER_BYTES;
+        }
+        frame.putLong(end).putLong(Math.min(end, everywhere)).putLong(first);
+        frame.putInt((int) (end - first + 1));
+        for (long number = first; number <= end; number++) {
+            frame.putByte(entry(number).origin()).putInt(1);
+        }
+        int countAt = frame.fieldPosition();
+        frame.putInt(0);
+        int blocks = 0;
+        for (long number = first; number <= end; number++) {
+            Entry entry = entry(number);
+            if (entry.origin() != receiver) {
+                DataFrame.writeBlock(frame, entry.origin(), entry.seq(), entry.block());
+                blocks++;
+            }
+        }
+        frame.setInt(countAt, blocks);
+    }
+
+    private Entry entry(long number) {
+        return entries.get((int) (number - base - 1));
+    }
+
+    private void count() {
+        limit.changed(lastBytes - baseBytes - countedBytes);
+        countedBytes = lastBytes - baseBytes;
+    }
+}

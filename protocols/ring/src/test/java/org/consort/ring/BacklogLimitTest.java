@@ -1,0 +1,53 @@
+package org.consort.ring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** The ring is saturated here: in each period, it delivers as much as it is allowed to. */
+class BacklogLimitTest {
+
+    private static final int WINDOW_BYTES = 1 << 20;
+    private static final long LIMIT_BYTES = 1 << 26;
+    private static final long PERIOD_MILLIS = 20;
+
+    private final BacklogLimit limit = new BacklogLimit(new RingSettings(RingSettings.ALL, WINDOW_BYTES, LIMIT_BYTES));
+    private long nowMillis;
+
+    @Test
+    void a_silent_member_has_two_seconds_and_the_ring_never_stops_meanwhile() {
+        while (!limit.isExhausted()) {
+            assertTrue(period(0) > 0, "stopped at " + nowMillis + " ms");
+        }
+
+        assertEquals(2_000, nowMillis, 2 * PERIOD_MILLIS);
+        assertEquals(0, limit.allowanceBytes());
+    }
+
+    @Test
+    void a_member_catches_up_although_it_is_slower_than_the_ring() {
+        period(0);
+        int confirmedBytes = 100_000;
+
+        while (limit.bytes() > WINDOW_BYTES + confirmedBytes) {
+            assertEquals(confirmedBytes / 2, period(confirmedBytes));
+            assertFalse(limit.isExhausted());
+            assertTrue(nowMillis < PERIOD_MILLIS * (LIMIT_BYTES / confirmedBytes + 20));
+        }
+    }
+
+    /** Returns what the ring has delivered. */
+    private long period(long confirmedBytes) {
+        nowMillis += PERIOD_MILLIS;
+        if (confirmedBytes > 0) {
+            limit.changed(-confirmedBytes);
+        }
+        limit.tick(nowMillis * 1_000_000);
+        long delivered = Math.max(0, limit.allowanceBytes());
+        limit.changed(delivered);
+        limit.tick(nowMillis * 1_000_000);
+        return delivered;
+    }
+}

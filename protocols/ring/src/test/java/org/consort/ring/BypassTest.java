@@ -1,0 +1,193 @@
+package org.consort.ring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.consort.Delivery;
+import org.consort.View;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.check.SubmissionTag;
+import org.consort.testkit.sim.ByContact;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.ProtocolSim;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.TestedProtocol;
+import org.consort.testkit.sim.Trace;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Members are suspected only after 30 s here, so all progress before that is due to bypassing. */
+class BypassTest {
+
+    private static final TestedProtocol RING = new TestedProtocol(new RingFactory(), new ByContact(), 100_000);
+    private static final Schedule.Load NO_LOAD = new Schedule.Load(0, 1_000, 100, 1);
+    private static final long BYPASS_MILLIS = 250;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "c"})
+    void a_paused_member_is_bypassed_and_returns_without_a_view_change(String paused) {
+        ProtocolSim sim = started(idle(3));
+        String other = paused.equals("a") ? "c" : "a";
+        SubmissionTag itsOwn = sim.submit(paused, Delivery.ATOMIC);
+        sim.strike(new Fault.Pause(paused, 1_000));
+
+        SubmissionTag missed = sim.submit(other, Delivery.ATOMIC);
+
+        assertTrue(delivers(sim, other, missed, BYPASS_MILLIS));
+        assertEquals(1, statistic(sim, other, "ring.bypassed"));
+        assertTrue(delivers(sim, paused, missed, 1_000));
+        assertTrue(delivers(sim, other, itsOwn, BYPASS_MILLIS));
+        run(sim, BYPASS_MILLIS);
+        assertEquals(0, statistic(sim, other, "ring.bypassed"));
+        assertEquals(List.of(), sim.history().all(Event.Installed.class));
+        passes(sim);
+    }
+
+    @Test
+    void an_idle_ring_sends_nothing_and_bypasses_nobody() {
+        ProtocolSim sim = started(idle(3));
+        sim.submit("b", Delivery.ATOMIC);
+        run(sim, 200);
+        Map<String, Long> sends = sim.sends();
+
+        sim.strike(new Fault.Pause("c", 1_000));
+        run(sim, 2_000);
+
+        assertEquals(sends, sim.sends());
+    }
+
+    @Test
+    void the_ring_is_silent_again_after_a_member_has_returned() {
+        ProtocolSim sim = bypassing("c", idle(3), 500);
+        run(sim, 1_000);
+        Map<String, Long> sends = sim.sends();
+
+        run(sim, 1_000);
+
+        assertEquals(sends, sim.sends());
+    }
+
+    @Test
+    void a_bypassed_member_counts_for_the_quorum() {
+        ProtocolSim sim = bypassing("e", idle(5), 1_000);
+        SubmissionTag missed = sim.submit("a", Delivery.ATOMIC);
+        assertTrue(delivers(sim, "a", missed, 100));
+
+        sim.strike(new Fault.Pause("a", 5_000));
+        sim.strike(new Fault.Pause("b", 5_000));
+        SubmissionTag later = sim.submit("c", Delivery.ATOMIC);
+
+        assertFalse(delivers(sim, "c", later, 500), "c and d are not a majority");
+        assertTrue(delivers(sim, "e", later, 1_000));
+        passes(sim);
+    }
+
+    @Test
+    void a_bypassed_member_does_not_continue_alone() {
+        ProtocolSim sim = bypassing("c", idle(3), 500);
+        // It has entered the ring that bypasses it, but stays outside.
+        sim.strike(new Fault.Cut("a", "c", 2_000));
+        run(sim, 1_000);
+        sim.strike(new Fault.Cut("b", "c", 1_000));
+        assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), 100));
+
+        sim.strike(new Fault.Crash("a", true, -1));
+        sim.strike(new Fault.Crash("b", true, -1));
+        run(sim, 3_000);
+
+        assertEquals(3, sim.view("c").orElseThrow().size());
+        assertTrue(sim.stalled("c").contains("may have continued without the others"), sim.stalled("c"));
+        passes(sim);
+    }
+
+    @Test
+    void a_member_that_has_returned_can_continue_alone() {
+        ProtocolSim sim = bypassing("c", idle(3), 500);
+        run(sim, 1_000);
+
+        sim.strike(new Fault.Crash("a", true, -1));
+        sim.strike(new Fault.Crash("b", true, -1));
+
+        assertTrue(delivers(sim, "c", sim.submit("c", Delivery.ATOMIC), 1_000));
+        passes(sim);
+    }
+
+    @Test
+    void a_member_that_misses_more_than_the_limit_is_excluded() {
+        Schedule busy =
+                idle(3).settings(Map.of("backlog.bytes", "100000")).load(new Schedule.Load(4_000, 10_000, 2_000, 1));
+        ProtocolSim sim = bypassing("c", busy, 10_000);
+
+        run(sim, 1_500);
+        assertEquals(3, sim.view("a").orElseThrow().size(), "the ring slows down to give it time");
+        assertTrue(statistic(sim, "a", "ring.backlog.bytes") < 100_000);
+        run(sim, 1_000);
+
+        assertEquals(2, sim.view("a").orElseThrow().size());
+        assertEquals(0, statistic(sim, "a", "ring.backlog.bytes"));
+        passes(sim);
+    }
+
+    static Stream<Schedule> withoutBypass() {
+        return Stream.of(
+                idle(2),
+                idle(3).policy(View.Policy.LAST_SURVIVOR),
+                idle(3).settings(Map.of("resilience", "2")),
+                idle(3).settings(Map.of("backlog.bytes", "0")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("withoutBypass")
+    void the_ring_waits_if_a_block_would_have_too_few_copies(Schedule schedule) {
+        ProtocolSim sim = started(schedule);
+        sim.strike(new Fault.Pause("b", 1_000));
+
+        assertFalse(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), 900));
+        passes(sim);
+    }
+
+    private static Schedule idle(int members) {
+        return Schedule.quiet(1, members).load(NO_LOAD);
+    }
+
+    private static ProtocolSim started(Schedule schedule) {
+        ProtocolSim sim = new ProtocolSim(RING, schedule, Trace.last(60));
+        sim.start();
+        run(sim, 100);
+        return sim;
+    }
+
+    private static ProtocolSim bypassing(String paused, Schedule schedule, long pauseMillis) {
+        ProtocolSim sim = started(schedule);
+        sim.strike(new Fault.Pause(paused, pauseMillis));
+        assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), BYPASS_MILLIS));
+        return sim;
+    }
+
+    private static void run(ProtocolSim sim, long millis) {
+        sim.until(sim.clock().nowNanos() + millis * VirtualClock.MILLI, () -> false);
+    }
+
+    private static boolean delivers(ProtocolSim sim, String name, SubmissionTag tag, long withinMillis) {
+        return sim.until(
+                sim.clock().nowNanos() + withinMillis * VirtualClock.MILLI,
+                () -> sim.history().all(Event.Delivered.class).stream()
+                        .anyMatch(each ->
+                                each.at().name().equals(name) && each.tag().equals(tag)));
+    }
+
+    private static long statistic(ProtocolSim sim, String name, String key) {
+        return Long.parseLong(sim.machine(name).statistics().getOrDefault(key, ""));
+    }
+
+    private static void passes(ProtocolSim sim) {
+        sim.result().orThrow("BypassTest");
+    }
+}
