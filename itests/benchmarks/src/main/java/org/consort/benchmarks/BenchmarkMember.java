@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
@@ -137,15 +138,21 @@ final class BenchmarkMember {
     }
 
     private Count count() {
-        return new Count(System.nanoTime(), meter.total(), window.delivered(), MemoryWatch.allocatedBytes());
+        return new Count(
+                System.nanoTime(),
+                meter.total(),
+                window.delivered(),
+                MemoryWatch.allocatedBytes(),
+                adapter.disruptions());
     }
 
     private ResultLine result(Count before, Count after) {
         double seconds = (after.nanos - before.nanos) / 1e9;
         // A read that orders: what the deliveries have written before is visible after it.
         meter.total();
-        return new ResultLine()
-                .add("all", (after.total - before.total) / seconds, 1)
+        ResultLine line = new ResultLine();
+        after.disruptions.forEach((key, count) -> line.add(key, count - before.disruptions.getOrDefault(key, 0L)));
+        return line.add("all", (after.total - before.total) / seconds, 1)
                 .add("own", (after.own - before.own) / seconds, 1)
                 .add(
                         "alloc_b_op",
@@ -188,5 +195,5 @@ final class BenchmarkMember {
                 .add("prior_gap_ms", log.priorGapNanos(killedAt) / 1e6, 1);
     }
 
-    private record Count(long nanos, long total, long own, long allocated) {}
+    private record Count(long nanos, long total, long own, long allocated, Map<String, Long> disruptions) {}
 }

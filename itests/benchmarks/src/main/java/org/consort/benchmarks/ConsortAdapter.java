@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,15 @@ final class ConsortAdapter implements ProductAdapter {
     public Optional<LargeState> largeState() {
         int mebibytes = Math.toIntExact(options.number("mib", 1024));
         return Optional.ofNullable(options.words().get("state")).map(kind -> LargeState.of(kind, group, mebibytes));
+    }
+
+    @Override
+    public Map<String, Long> disruptions() {
+        Map<String, String> statistics = group.statistics();
+        return Map.of(
+                "elections", Long.parseLong(statistics.getOrDefault("quorum.term", "0")),
+                "view_changes", group.view().number(),
+                "bypasses", Long.parseLong(statistics.getOrDefault("ring.bypasses", "0")));
     }
 
     @Override

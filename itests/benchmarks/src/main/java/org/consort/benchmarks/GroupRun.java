@@ -97,11 +97,13 @@ final class GroupRun {
             line.add("live_mb_" + i, results.get(i).text("live_mb"))
                     .add("rss_mb_" + i, results.get(i).text("rss_mb"));
         }
-        results.stream()
-                .filter(result -> result.has("alloc_b_op"))
-                .mapToDouble(result -> result.number("alloc_b_op"))
-                .max()
-                .ifPresent(most -> line.add("alloc_b_op", most, 0));
+        for (String key : List.of("alloc_b_op", "elections", "view_changes", "bypasses")) {
+            results.stream()
+                    .filter(result -> result.has(key))
+                    .mapToDouble(result -> result.number(key))
+                    .max()
+                    .ifPresent(most -> line.add(key, most, 0));
+        }
         return line.addAll(latency(results))
                 .add("cpu_us_op", cores * 1e6 / Math.max(1, rate), 2)
                 .addAll(members.stopped(from, from + plan.measuredNanos()))

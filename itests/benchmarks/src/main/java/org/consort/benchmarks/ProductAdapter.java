@@ -1,5 +1,6 @@
 package org.consort.benchmarks;
 
+import java.util.Map;
 import java.util.Optional;
 
 /** One member of a group under test, as the benchmark's driver uses any product. Made by a {@link Factory}. */
@@ -42,6 +43,11 @@ interface ProductAdapter extends AutoCloseable {
      */
     default void changeProtocol(String protocol) throws Exception {
         throw new UnsupportedOperationException("this product can't");
+    }
+
+    /** The product's own counters of reactions to failures, real or not, by result key. */
+    default Map<String, Long> disruptions() {
+        return Map.of();
     }
 
     /** What the product itself says of how long changes of the protocol held deliveries up. */
