@@ -5,7 +5,6 @@ import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.ProtocolContext;
 
 /**
  * The message with which a leader replicates its log: the entries after a position, and the progress of the group.
@@ -16,6 +15,8 @@ import org.consort.spi.protocol.ProtocolContext;
  * @param held the last position that all members hold: entries up to it need not be kept
  * @param round the heartbeat round, which the answer repeats
  * @param stuck whether the leader can't commit
+ * @param sentNanos when it was sent, by the leader's clock
+ * @param unansweredNanos for how long the leader has waited for the answers of a quorum
  * @param terms the terms of the entries
  * @param contents the entries; blocks are borrowed from the frame's slab
  */
@@ -27,10 +28,15 @@ record AppendEntries(
         long held,
         long round,
         boolean stuck,
+        long sentNanos,
+        long unansweredNanos,
         long[] terms,
         EntryContent[] contents) {
 
-    private static final int FRAME_BYTES = ProtocolContext.FRAME_LIMIT_BYTES - 1024;
+    /** Heartbeats queue behind a frame, so it is not made much longer than one block. */
+    static final int FRAME_BYTES = Block.LIMIT_BYTES + 1024;
+
+    private static final long UNANSWERED_LIMIT_NANOS = 3_600_000_000_000L;
     private static final int ENTRIES_LIMIT = 1 << 12;
 
     /**
@@ -38,7 +44,8 @@ record AppendEntries(
      *
      * @param whole true if blocks are sent completely even to their origins, which do not have them any more
      */
-    record Marks(long committed, long held, long round, boolean stuck, boolean whole) {}
+    record Marks(
+            long committed, long held, long round, boolean stuck, boolean whole, long nowNanos, long unansweredNanos) {}
 
     /** Writes the next entries for a member, as many as fit. Returns how many. */
     static int write(Frame frame, RaftLog log, Progress to, Marks marks) {
@@ -46,7 +53,7 @@ record AppendEntries(
         long before = to.next() - 1;
         frame.putLong(before).putLong(log.termAt(before));
         frame.putLong(marks.committed()).putLong(marks.held()).putLong(marks.round());
-        frame.putByte(marks.stuck() ? 1 : 0);
+        frame.putByte(marks.stuck() ? 1 : 0).putLong(marks.nowNanos()).putLong(marks.unansweredNanos());
         int countAt = frame.fieldPosition();
         frame.putInt(0);
         int header = frame.length();
@@ -71,6 +78,8 @@ record AppendEntries(
         long held = in.getCounter();
         long round = in.getCounter();
         boolean stuck = in.getFlag();
+        long sentNanos = in.getLong();
+        long unansweredNanos = Math.min(in.getCounter(), UNANSWERED_LIMIT_NANOS);
         int count = in.count(ENTRIES_LIMIT, MessageKind.LEAST_ENTRY_BYTES);
         long[] terms = new long[count];
         EntryContent[] contents = new EntryContent[count];
@@ -83,7 +92,8 @@ record AppendEntries(
                     : EntryCodec.read(kind, in, log.view());
         }
         in.atEnd();
-        return new AppendEntries(before, beforeTerm, committed, held, round, stuck, terms, contents);
+        return new AppendEntries(
+                before, beforeTerm, committed, held, round, stuck, sentNanos, unansweredNanos, terms, contents);
     }
 
     /** A block of this member. A committed one may be released already, and is not needed any more. */

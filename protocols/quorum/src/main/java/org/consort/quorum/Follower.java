@@ -37,6 +37,7 @@ final class Follower {
         if (number != term) {
             term = number;
             forget();
+            sayAgain();
         }
     }
 

@@ -41,7 +41,7 @@ final class FrameHandler {
             case MessageKind.APPENDED -> appended(from, of, in);
             case MessageKind.REFUSED -> refused(from, of, in);
             case MessageKind.SUBMIT -> submit(from, of, in);
-            case MessageKind.RESEND -> resend(from, of, in);
+            case MessageKind.RESEND -> resend(of, in);
             case MessageKind.REQUEST_VOTE -> ask(from, of, in, nowNanos);
             case MessageKind.VOTE -> vote(from, of, in, nowNanos);
             case MessageKind.HELLO -> hello(from, in);
@@ -60,10 +60,12 @@ final class FrameHandler {
         // A deposed leader may name blocks of this member that the next leader has committed elsewhere in the log. They
         // are already released here.
         long settled = of < term.number() ? Long.MAX_VALUE : machine.delivery.committed();
+        int bytes = in.remaining();
         AppendEntries frame = AppendEntries.read(in, machine.log, machine.pendingBlocks, settled);
+        machine.timer.arrived(from, frame.sentNanos(), bytes, nowNanos);
         if (of < term.number()) {
             context.sender().refused(from, machine.follower.held());
-        } else if (follow(from, of, nowNanos)) {
+        } else if (follow(from, of, frame.unansweredNanos(), nowNanos)) {
             machine.follower.take(from, frame);
         }
     }
@@ -105,9 +107,10 @@ final class FrameHandler {
         }
     }
 
-    private void resend(MemberId from, long of, ByteReader in) {
+    private void resend(long of, ByteReader in) {
         in.atEnd();
-        if (of == term.number() && term.isLedBy(from)) {
+        // Only the leader of a term asks for this. A pre-vote may have made this member forget who that is.
+        if (of == term.number()) {
             machine.pendingBlocks.sendAgain();
         }
     }
@@ -146,7 +149,7 @@ final class FrameHandler {
         SequenceNumbers numbers = SequenceNumbers.read(in);
         in.atEnd();
         View view = machine.delivery.view();
-        if (of >= term.number() && viewNumber == view.number() && follow(from, of, nowNanos)) {
+        if (of >= term.number() && viewNumber == view.number() && follow(from, of, 0, nowNanos)) {
             LogBase base = new LogBase(position, positionTerm, view.index() + 1, view, config);
             machine.follower.begin(base, numbers);
         }
@@ -207,7 +210,7 @@ final class FrameHandler {
     }
 
     /** Follows the leader of a term. Returns false if that is not possible. */
-    private boolean follow(MemberId from, long of, long nowNanos) {
+    private boolean follow(MemberId from, long of, long unansweredNanos, long nowNanos) {
         term.reach(of);
         if (term.isLeading() || term.hasLeader() && !term.isLedBy(from)) {
             return false;
@@ -215,10 +218,9 @@ final class FrameHandler {
         if (!term.isLedBy(from)) {
             machine.follower.leads(term.number());
             term.follow(from);
-            machine.follower.sayAgain();
             machine.reads.sayAgain();
         }
-        machine.election.heard(nowNanos);
+        machine.election.heard(from, unansweredNanos, nowNanos);
         return true;
     }
 }

@@ -3,6 +3,7 @@ package org.consort.quorum;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
@@ -11,6 +12,9 @@ import org.consort.spi.transport.Channel;
 /** The leader of one term: orders blocks and replicates its log to all members (§3.5). */
 final class Leader implements VotePredicate {
 
+    /** Exclusion costs more than an election, so a silent member gets this much more than its response timeout. */
+    private static final int GRACE_BEATS = 2;
+
     private final RaftContext context;
     private final RaftLog log;
     private final PendingBlocks pending;
@@ -18,40 +22,27 @@ final class Leader implements VotePredicate {
     private final ReplicationTargets targets = new ReplicationTargets();
     private final long term;
     private final long first;
-    private final Recent recent = new Recent();
+    private final LeaderHeartbeats beats;
     private long viewAt = Long.MIN_VALUE;
     private long configAt = Long.MIN_VALUE;
     private long threshold;
     private long round;
-    private long beats;
-    private long beatDueNanos;
     private boolean closed;
     private boolean turnedAway;
     /** How many entries had to be sent again in this term. */
     long resent;
 
-    /** The voters that have answered recently. */
-    private final class Recent implements VotePredicate {
-        @Override
-        public boolean has(int ordinal) {
-            Progress other = targets.find(ordinal);
-            return ordinal == context.ordinal()
-                    || other != null
-                            && beats - other.heardBeat() < context.settings().timeoutBeats();
-        }
-    }
-
     /** Starts the term with an empty entry. Entries of earlier terms can be committed only together with it (§3.6.2, §6.4). */
-    Leader(RaftContext context, PendingBlocks pending, CommitDelivery delivery, long nowNanos) {
+    Leader(RaftContext context, PendingBlocks pending, CommitDelivery delivery, ElectionTimer timer, long nowNanos) {
         this.context = context;
         this.log = context.log();
         this.pending = pending;
         this.delivery = delivery;
         this.term = context.term().number();
+        this.beats = new LeaderHeartbeats(context, targets, timer, nowNanos);
         refresh();
         log.append(term, EntryContent.Nothing.AT_ALL);
         first = log.last();
-        beatDueNanos = nowNanos + context.settings().heartbeatNanos();
     }
 
     /** The term it leads. */
@@ -104,6 +95,10 @@ final class Leader implements VotePredicate {
     /** Appends blocks of another member in its order, as long as each is the next one. */
     void submitted(MemberId from, List<EntryContent.BlockEntry> blocks) {
         int origin = log.ordinalOf(from);
+        Progress other = targets.find(origin);
+        if (other != null) {
+            beats.submitted(other);
+        }
         if (context.durable().waitingBytes() > context.settings().logBytes()) {
             turnedAway = true;
             return;
@@ -126,7 +121,7 @@ final class Leader implements VotePredicate {
     void appended(MemberId from, long upTo, long answeredRound) {
         Progress other = targets.find(from);
         if (other != null && upTo <= log.last()) {
-            other.heard(beats);
+            beats.heard(other);
             other.appended(upTo, answeredRound, log);
         }
     }
@@ -135,7 +130,7 @@ final class Leader implements VotePredicate {
     void refused(MemberId from, long committedThere) {
         Progress other = targets.find(from);
         if (other != null && committedThere <= log.last()) {
-            other.heard(beats);
+            beats.heard(other);
             other.refused(Math.max(committedThere, log.base().position()));
             if (committedThere < log.base().position() && other.isStubborn()) {
                 other.failed(false);
@@ -173,7 +168,7 @@ final class Leader implements VotePredicate {
         if (other == null) {
             return;
         }
-        other.heard(beats);
+        beats.heard(other);
         long begun = log.find(viewNumber);
         if (other.matched() < 0 && begun >= 0) {
             context.sender().base(from, log.baseAt(begun), log.numbersAt(begun));
@@ -264,7 +259,7 @@ final class Leader implements VotePredicate {
 
     /** The last position that may have been delivered anywhere: a member can know that it is committed before this one does. */
     long readable() {
-        return context.durable().isDurable() ? delivery.committed() : log.last();
+        return context.durable().isDurable() ? Math.max(first, delivery.committed()) : log.last();
     }
 
     /** Starts a heartbeat round, whose answers confirm that this member is still the leader. */
@@ -287,30 +282,38 @@ final class Leader implements VotePredicate {
     /** At each heartbeat: sends to all members, and steps down if no quorum has answered for too long (§6.2). */
     void turn(long nowNanos) {
         refresh();
-        if (nowNanos < beatDueNanos) {
+        if (!beats.isAnswered() && isQuorum(beats)) {
+            beats.answered();
+        }
+        boolean isAnswered = beats.isAnswered();
+        if (!beats.next(nowNanos)) {
             return;
         }
-        beatDueNanos = nowNanos + context.settings().heartbeatNanos();
-        beats++;
         round++;
         part(nowNanos);
         for (Progress other : targets) {
             other.askAgain();
         }
-        if (!isQuorum(recent)) {
+        if (beats.isOverdue()) {
             context.term().rest();
         }
-        complainOfTheStuck();
+        complainOfTheStuck(isAnswered);
     }
 
     long nextDeadlineNanos() {
-        return targets.isEmpty() ? Long.MAX_VALUE : beatDueNanos;
+        return targets.isEmpty() ? Long.MAX_VALUE : beats.nextDeadlineNanos();
     }
 
     /** Sends all members the entries that they lack. */
-    void replicate(boolean stuck) {
-        AppendEntries.Marks marks =
-                new AppendEntries.Marks(delivery.committed(), heldByAll(), round, stuck, context.resumed());
+    void replicate(boolean stuck, long nowNanos) {
+        AppendEntries.Marks marks = new AppendEntries.Marks(
+                delivery.committed(),
+                heldByAll(),
+                round,
+                stuck,
+                context.resumed(),
+                nowNanos,
+                beats.unansweredNanos(nowNanos));
         for (Progress other : targets) {
             // A member that is no longer in the view may need entries that are not kept any more.
             boolean kept = other.next() > log.base().position();
@@ -417,28 +420,41 @@ final class Leader implements VotePredicate {
         if (member.ordinal() != context.ordinal() && targets.find(member.ordinal()) == null) {
             boolean notStarted = isNew && !log.config().has(member.ordinal());
             Progress other = new Progress(member, context.settings().windowBytes(), log.last() + 1, notStarted);
-            other.heard(beats);
+            beats.watch(other);
             targets.add(other);
         }
     }
 
+    /** True if a voter that is not suspected has missed its response timeout. */
+    boolean hasSilentVoter() {
+        for (Progress other : targets) {
+            if (log.config().has(other.ordinal()) && !context.status().isGone(other.id()) && beats.isSilent(other, 0)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
-     * Complains of a member for which so much of the log is kept that nobody can submit. It has to take something, or
-     * it is excluded.
+     * Complains of members for which so much of the log is kept that soon nobody can submit. A silent one is excluded before clients wait
+     * for long. One that answers gets more time, but it has to take something.
+     *
+     * @param isAnswered whether a quorum answers. If not, this leader may be the one that hears nothing. It would take the votes from healthy
+     *     members, and they could not elect another leader
      */
-    private void complainOfTheStuck() {
+    private void complainOfTheStuck(boolean isAnswered) {
         boolean isNearlyFull = log.bytes() > context.settings().logBytes() / 4 * 3;
-        Progress stuck = targets.stuck(
-                other -> isNearlyFull
-                        && other.matched() < delivery.kept()
-                        && log.view().contains(other.id()),
-                context.settings().timeoutBeats());
-        if (stuck != null) {
-            context.host()
-                    .complain(
-                            stuck.id(),
-                            "it is not acknowledging entries, and " + log.bytes()
-                                    + " bytes of the log are retained for it");
+        Predicate<Progress> isAwaited = other ->
+                isNearlyFull && other.matched() < delivery.kept() && log.view().contains(other.id());
+        Progress stuck = targets.stuck(isAwaited, beats.limit());
+        for (Progress other : targets) {
+            if (isAnswered && (other == stuck || isAwaited.test(other) && beats.isSilent(other, GRACE_BEATS))) {
+                context.host()
+                        .complain(
+                                other.id(),
+                                "it is not acknowledging entries, and " + log.bytes()
+                                        + " bytes of the log are retained for it");
+            }
         }
     }
 }

@@ -20,20 +20,24 @@ final class LeaderElection implements VotePredicate {
     private final TermState term;
     private final MemberStatus status;
     private final CommitDelivery delivery;
+    private final ElectionTimer timer;
     private final BitSet yes = new BitSet();
     private final BitSet told = new BitSet();
     private final List<Owed> owed = new ArrayList<>();
     private @Nullable MemberId lost;
     private long lostTerm = -1;
-    private long heardNanos;
     private long dueNanos;
     private long attempt;
     /** Since a leader was heard. */
     private int tries;
 
+    /** Whether this member has let a better candidate go first, since a leader was heard. */
+    private boolean yielded;
+
     private long knownChanges;
 
-    LeaderElection(RaftContext context, CommitDelivery delivery) {
+    LeaderElection(RaftContext context, CommitDelivery delivery, ElectionTimer timer) {
+        this.timer = timer;
         this.context = context;
         this.delivery = delivery;
         this.log = context.log();
@@ -46,17 +50,24 @@ final class LeaderElection implements VotePredicate {
      * missing or has not started.
      */
     void begin(long nowNanos) {
-        heardNanos = nowNanos - context.settings().electionNanos();
         dueNanos = nowNanos + seniority() * AGAIN_NANOS;
     }
 
-    /** Restarts the election timeout: a leader was heard, or another member got this one's vote. */
-    void heard(long nowNanos) {
-        heardNanos = nowNanos;
+    /** The leader was heard. It says for how long it has waited for the answers of a quorum. */
+    void heard(MemberId leader, long unansweredNanos, long nowNanos) {
+        if (timer.heard(leader, unansweredNanos, nowNanos)) {
+            term.endPreVote();
+            tries = 0;
+            yielded = false;
+            dueNanos = Long.MAX_VALUE;
+        }
+    }
+
+    /** Another member got this one's vote. It needs time to win, more so if the disks are slow. */
+    private void voted(long nowNanos) {
+        timer.stop();
         tries = 0;
-        dueNanos = nowNanos
-                + context.settings().electionNanos()
-                + jitter(context.settings().electionNanos());
+        dueNanos = nowNanos + electionNanos() + jitter(electionNanos());
     }
 
     /** There is no leader: shortens the election timeout. */
@@ -65,13 +76,16 @@ final class LeaderElection implements VotePredicate {
     }
 
     long nextDeadlineNanos() {
-        return dueNanos;
+        return Math.min(dueNanos, timer.nextDeadlineNanos());
     }
 
     /** Starts a pre-vote if the election timeout is over. Does nothing at the leader. */
     void turn(long nowNanos) {
         if (term.isLeading()) {
             return;
+        }
+        if (timer.expires(nowNanos)) {
+            dueNanos = Math.min(dueNanos, nowNanos + seniority(term.leader().orElse(null)) * TURN_NANOS);
         }
         noticeLoss(nowNanos);
         noticeNews(nowNanos);
@@ -139,15 +153,36 @@ final class LeaderElection implements VotePredicate {
         boolean grants;
         if (asked.isPreVote()) {
             grants = could && !hearsLeader(from, asked.leaderIsDead(), nowNanos);
+            breakTie(from, asked, grants, nowNanos);
         } else {
             grants = could && !term.isLeading() && term.voteFor(from);
             if (grants) {
                 term.rest();
-                heard(nowNanos);
+                voted(nowNanos);
             }
         }
         if (owed.size() < VoterConfiguration.VOTER_LIMIT) {
             owed.add(new Owed(from, asked.isPreVote(), grants, asked.term()));
+        }
+    }
+
+    /**
+     * Members lose their leader at about the same time. If all of them became candidates, the vote would be split. So a member lets a better
+     * candidate go first, but only once: that one may be unable to win. It asks a worse candidate again, which may have heard the leader
+     * a moment ago.
+     */
+    private void breakTie(MemberId from, Asked asked, boolean grants, long nowNanos) {
+        boolean isAhead = !asked.isUpToDate(log.last(), log.lastTerm());
+        boolean isEqual = asked.last() == log.last() && asked.lastTerm() == log.lastTerm();
+        if (isAhead && term.role() == TermState.Role.PRE_CANDIDATE) {
+            linkUp(from);
+        } else if (grants && !yielded && mayStand() && (!isEqual || log.ordinalOf(from) < context.ordinal())) {
+            yielded = true;
+            term.endPreVote();
+            timer.stop();
+            // About one round trip: answers to this member's own pre-vote must not make it a candidate after all.
+            long waitNanos = Math.max(2 * TURN_NANOS, timer.responseNanos() / 2 - 3 * TURN_NANOS);
+            dueNanos = nowNanos + waitNanos + seniority(term.leader().orElse(null)) * TURN_NANOS;
         }
     }
 
@@ -245,10 +280,10 @@ final class LeaderElection implements VotePredicate {
 
     private void again(long nowNanos) {
         attempt++;
+        timer.stop();
         // On a slow network, the answers take longer than the first pauses.
-        long pauseNanos = Math.min(
-                AGAIN_NANOS << Math.min(tries++, LONGEST_SHIFT),
-                context.settings().electionNanos());
+        long firstNanos = Math.max(AGAIN_NANOS, timer.responseNanos() * 2 / 5);
+        long pauseNanos = Math.min(firstNanos << Math.min(tries++, LONGEST_SHIFT), electionNanos());
         dueNanos = nowNanos + pauseNanos + jitter(pauseNanos) + seniority() * TURN_NANOS;
     }
 
@@ -292,7 +327,7 @@ final class LeaderElection implements VotePredicate {
         if (leader == null || leader.equals(asker) || status.isGone(leader) || leaderIsDead) {
             return false;
         }
-        return nowNanos - heardNanos < context.settings().electionNanos();
+        return timer.hearsLeader(nowNanos);
     }
 
     private void sayHello() {
@@ -303,11 +338,23 @@ final class LeaderElection implements VotePredicate {
         }
     }
 
-    /** The number of older voters that are neither suspected nor dead. */
+    private long electionNanos() {
+        return Math.max(context.settings().electionNanos(), timer.timeoutNanos());
+    }
+
     private int seniority() {
+        return seniority(null);
+    }
+
+    /** The number of older voters that are not suspected, dead, or the silent leader. */
+    private int seniority(@Nullable MemberId silent) {
         int older = 0;
         for (Voter voter : log.config().all()) {
-            older += voter.ordinal() < context.ordinal() && !status.isGone(voter.id()) ? 1 : 0;
+            older += voter.ordinal() < context.ordinal()
+                            && !status.isGone(voter.id())
+                            && !voter.id().equals(silent)
+                    ? 1
+                    : 0;
         }
         return older;
     }

@@ -98,7 +98,7 @@ final class MembershipChange {
             return;
         }
         if (successor.get().matched() == log.last() && nowNanos >= standDueNanos) {
-            standDueNanos = nowNanos + context.settings().heartbeatNanos();
+            standDueNanos = nowNanos + context.heartbeatNanos();
             context.sender().plain(successor.get().id(), MessageKind.TIMEOUT_NOW);
         }
     }
@@ -189,7 +189,9 @@ final class MembershipChange {
         }
         List<Voter> next = new ArrayList<>(log.config().voters());
         next.add(new Voter(log.view().nextOrdinal(), joiner.id()));
+        // The view is not committed before all voters hold it. A silent one would stop the group until it is suspected.
         return members.size() == stay
+                && !leader.hasSilentVoter()
                 && next.size() == stay + 1
                 && context.quorum().allows(next, log.config());
     }

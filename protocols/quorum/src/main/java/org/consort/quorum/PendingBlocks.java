@@ -8,15 +8,12 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
-import org.consort.spi.protocol.ProtocolContext;
 
 /**
  * This member's own blocks, numbered and kept until they are committed. They are sent to the current leader, as often
  * as necessary.
  */
 final class PendingBlocks {
-
-    private static final int FRAME_BYTES = ProtocolContext.FRAME_LIMIT_BYTES - 256;
 
     private final int ordinal;
     private final RaftLog log;
@@ -149,7 +146,7 @@ final class PendingBlocks {
             if (number <= sent) {
                 continue;
             }
-            if (frame.length() + MessageKind.BLOCK_HEADER_BYTES + block.length() > FRAME_BYTES) {
+            if (frame.length() + MessageKind.BLOCK_HEADER_BYTES + block.length() > AppendEntries.FRAME_BYTES) {
                 number--;
                 break;
             }

@@ -19,6 +19,7 @@ final class Progress {
     private boolean notStarted;
     private int refusals;
     private long heardBeat;
+    private long answeredBeat;
     private long round;
     private long partingNanos = Long.MAX_VALUE;
 
@@ -62,8 +63,14 @@ final class Progress {
         return heardBeat;
     }
 
-    void heard(long beat) {
+    long answeredBeat() {
+        return answeredBeat;
+    }
+
+    /** A frame has arrived from the member. Only an answer shows that it also hears the leader. */
+    void heard(long beat, boolean isAnswer) {
         heardBeat = beat;
+        answeredBeat = isAnswer ? beat : answeredBeat;
     }
 
     /** The link is new or broken, so entries in flight may be lost. Returns how many entries will be sent again. */

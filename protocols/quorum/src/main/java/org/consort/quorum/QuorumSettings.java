@@ -9,10 +9,10 @@ import org.consort.spi.Settings;
  * @param windowBytes how many bytes of its own blocks a member may have in flight, and how many bytes of all blocks a
  *     leader sends to one member ahead of its answers
  * @param logBytes how many bytes are kept for the slowest member before the others wait for it
- * @param electionNanos the minimum election timeout: how long a leader is silent before a member becomes a candidate
+ * @param leastSilenceNanos the configured election timeout, or 0: the host's response timeout applies if it is longer
  * @param storage what outlives a process
  */
-record QuorumSettings(int windowBytes, long logBytes, long electionNanos, Storage storage) {
+record QuorumSettings(int windowBytes, long logBytes, long leastSilenceNanos, Storage storage) {
 
     /** Where term, vote and log are kept. */
     enum Storage {
@@ -23,6 +23,7 @@ record QuorumSettings(int windowBytes, long logBytes, long electionNanos, Storag
     }
 
     private static final long MILLI = 1_000_000;
+    private static final long ELECTION_NANOS = 500 * MILLI;
     private static final int BEATS = 10;
 
     static QuorumSettings of(Settings settings) {
@@ -30,7 +31,7 @@ record QuorumSettings(int windowBytes, long logBytes, long electionNanos, Storag
         return new QuorumSettings(
                 (int) settings.number("window.bytes", 1 << 20, 1 << 12, 1 << 26),
                 settings.number("log.bytes", 1 << 26, 1 << 16, 1L << 34),
-                MILLI * settings.number("election.timeout.ms", 500, 50, 60_000),
+                MILLI * settings.number("election.timeout.ms", 0, 50, 60_000),
                 settings.choice("storage", Storage.MEMORY));
     }
 
@@ -38,13 +39,13 @@ record QuorumSettings(int windowBytes, long logBytes, long electionNanos, Storag
         return storage == Storage.DURABLE;
     }
 
-    /** The heartbeat interval of a leader that has nothing to send. */
-    long heartbeatNanos() {
-        return electionNanos / BEATS;
+    /** How long a whole election may take, with its writes to disk. Other steps that are not urgent are repeated after this time, too. */
+    long electionNanos() {
+        return leastSilenceNanos == 0 ? ELECTION_NANOS : leastSilenceNanos;
     }
 
-    /** After how many heartbeats without answers of a quorum a leader steps down. */
-    int timeoutBeats() {
-        return BEATS;
+    /** The heartbeat interval of a leader that has nothing to send, if members wait at least so long for it. */
+    long heartbeatNanos(long responseNanos) {
+        return Math.min(electionNanos() / BEATS, Math.max(leastSilenceNanos, responseNanos) / 3);
     }
 }

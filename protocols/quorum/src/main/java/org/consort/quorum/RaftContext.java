@@ -21,4 +21,10 @@ record RaftContext(
         Quorum quorum,
         MessageSender sender,
         DurableState durable,
-        boolean resumed) {}
+        boolean resumed) {
+
+    /** The heartbeat interval of a leader that has nothing to send. */
+    long heartbeatNanos() {
+        return settings.heartbeatNanos(host.responseTimeoutNanos(self));
+    }
+}

@@ -27,6 +27,7 @@ final class RaftMachine {
     final PendingBlocks pendingBlocks;
     final CommitDelivery delivery;
     final Follower follower;
+    final ElectionTimer timer;
     final LeaderElection election;
     final ReadIndex reads;
     private final DurableState durable;
@@ -65,7 +66,8 @@ final class RaftMachine {
         pendingBlocks = new PendingBlocks(ordinal, log, sender);
         delivery = new CommitDelivery(context, pendingBlocks);
         follower = new Follower(context, pendingBlocks, delivery);
-        election = new LeaderElection(context, delivery);
+        timer = new ElectionTimer(context);
+        election = new LeaderElection(context, delivery, timer);
         reads = new ReadIndex(context, delivery);
         recovery = new EpochRecovery(context);
         stall = new StallReport(context, recovery, LEADERLESS_NANOS);
@@ -256,7 +258,7 @@ final class RaftMachine {
         election.burstEnd();
         if (now != null) {
             reads.lead(now);
-            now.replicate(stall.isStill());
+            now.replicate(stall.isStill(), nowNanos);
         } else if (heard != null) {
             if (follower.isInStep()) {
                 pendingBlocks.sendTo(heard);
@@ -340,7 +342,7 @@ final class RaftMachine {
             election.soon(nowNanos);
         }
         if (leader == null && term.isLeading()) {
-            Leader made = new Leader(context, pendingBlocks, delivery, nowNanos);
+            Leader made = new Leader(context, pendingBlocks, delivery, timer, nowNanos);
             leader = made;
             changes = new MembershipChange(context, delivery, made);
             reads.forgetOthers();

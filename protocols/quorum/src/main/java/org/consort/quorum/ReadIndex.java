@@ -61,9 +61,9 @@ final class ReadIndex {
         sayAgain();
     }
 
-    /** A member wants to know the commit position. */
+    /** A member wants to know the commit position. A new leader answers when its first entry is committed. */
     void asked(MemberId from, long token, Leader leader) {
-        if (leader.isEstablished() && open.size() < LIMIT) {
+        if (open.size() < LIMIT) {
             open.add(new Open(from, token, leader.readable(), leader.askRound()));
         }
     }

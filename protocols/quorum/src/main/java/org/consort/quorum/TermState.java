@@ -92,9 +92,14 @@ final class TermState {
         return true;
     }
 
+    /** A pre-vote goes on until it is {@linkplain #endPreVote ended}: the leader may be one that hears nobody. */
     void follow(MemberId other) {
-        role = Role.FOLLOWER;
+        role = role == Role.PRE_CANDIDATE ? role : Role.FOLLOWER;
         leader = other;
+    }
+
+    void endPreVote() {
+        role = role == Role.PRE_CANDIDATE ? Role.FOLLOWER : role;
     }
 
     void preVote() {

@@ -161,7 +161,15 @@ class DurableTest {
 
     private static Frame append(long term) {
         Frame append = frame(MessageKind.APPEND, term);
-        append.putLong(0).putLong(0).putLong(0).putLong(0).putLong(1).putByte(0).putInt(1);
+        append.putLong(0)
+                .putLong(0)
+                .putLong(0)
+                .putLong(0)
+                .putLong(1)
+                .putByte(0)
+                .putLong(0)
+                .putLong(0)
+                .putInt(1);
         return append.putByte(MessageKind.ENTRY_NOTHING).putLong(term);
     }
 
@@ -196,7 +204,15 @@ class DurableTest {
         host.sent.clear();
 
         Frame next = frame(MessageKind.APPEND, 3);
-        next.putLong(1).putLong(3).putLong(0).putLong(0).putLong(1).putByte(0).putInt(1);
+        next.putLong(1)
+                .putLong(3)
+                .putLong(0)
+                .putLong(0)
+                .putLong(1)
+                .putByte(0)
+                .putLong(0)
+                .putLong(0)
+                .putInt(1);
         takes(A, next.putByte(MessageKind.ENTRY_NOTHING).putLong(3));
         end();
         assertFalse(host.hasSent(MessageKind.APPENDED), "§3.5, §3.8: entries are on disk before the answer");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class FlowTest {
 
     /** Bytes of an APPEND frame before its first entry. */
-    private static final int HEADER_BYTES = 67;
+    private static final int HEADER_BYTES = 83;
 
     private long bytes;
 

@@ -2,6 +2,7 @@ package org.consort.testkit.sim;
 
 import java.util.function.Supplier;
 import org.consort.Group;
+import org.consort.Outcome;
 
 /** Code of a test that runs in the processes of a {@link ClusterSim}, whether or not they are in the group. */
 @FunctionalInterface
@@ -12,6 +13,17 @@ public interface Application {
 
     /** The disk of a node that does not run was replaced. */
     default void lostFiles(String node) {}
+
+    /**
+     * A request of the schedule's load has its outcome.
+     *
+     * @param isRead false for a submission
+     * @param askedNanos when it was made; like {@code nowNanos}, in the simulator's time
+     */
+    record Answer(String node, boolean isRead, Outcome<?> outcome, long askedNanos, long nowNanos) {}
+
+    /** Called for each request of the schedule's load. */
+    default void answered(Answer answer) {}
 
     /** All faults have ended. */
     default void healed() {}

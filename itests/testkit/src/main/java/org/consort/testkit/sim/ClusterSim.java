@@ -283,6 +283,10 @@ public final class ClusterSim {
         return lost;
     }
 
+    Application application() {
+        return application;
+    }
+
     Plan plan() {
         return plan;
     }

@@ -266,7 +266,9 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         context.clock.after(
                 delay(),
                 () -> channel.simThread.post(() -> context.clock.after(delay(), () -> answer(address, answered))));
-        context.clock.after(SILENCE_NANOS, () -> {
+        long patienceNanos =
+                Math.max(SILENCE_NANOS, 3 * context.network.conditions().mostNanos());
+        context.clock.after(patienceNanos, () -> {
             if (!answered[0]) {
                 answered[0] = true;
                 post(() -> handler.refused(address, ConnectFailure.SILENT, "no answer"));

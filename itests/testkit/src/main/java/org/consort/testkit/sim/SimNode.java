@@ -214,11 +214,12 @@ final class SimNode {
             return;
         }
         open++;
+        long asked = sim.context().clock.nowNanos();
         sim.note(new Event.Asked(self, token));
         if (readRandom.chance(0.5)) {
-            Outcome.of(group.readPoint()).thenAccept(outcome -> seen(self, token, outcome));
+            Outcome.of(group.readPoint()).thenAccept(outcome -> seen(self, token, timed(true, asked, outcome)));
         } else {
-            recorder().context().readPoint(outcome -> seen(self, token, outcome));
+            recorder().context().readPoint(outcome -> seen(self, token, timed(true, asked, outcome)));
         }
     }
 
@@ -245,9 +246,16 @@ final class SimNode {
                 .merge(level, 1L, Long::sum);
         SubmissionTag tag = new SubmissionTag(origin, level, number);
         ByteBuffer payload = Payloads.of(tag, random.below(load.bytes() + 1));
+        long asked = sim.context().clock.nowNanos();
         sim.note(new Event.Submitted(origin, tag));
         open++;
-        recorder().context().submit(payload, level).thenAccept(outcome -> settled(tag, outcome));
+        recorder().context().submit(payload, level).thenAccept(outcome -> settled(tag, timed(false, asked, outcome)));
+    }
+
+    private <T> Outcome<T> timed(boolean isRead, long askedNanos, Outcome<T> outcome) {
+        long nowNanos = sim.context().clock.nowNanos();
+        sim.application().answered(new Application.Answer(process.name(), isRead, outcome, askedNanos, nowNanos));
+        return outcome;
     }
 
     private void settled(SubmissionTag tag, Outcome<?> outcome) {

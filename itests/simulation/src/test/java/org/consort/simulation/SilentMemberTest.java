@@ -1,0 +1,178 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.consort.Member;
+import org.consort.quorum.QuorumFactory;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SimResult;
+import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * With the default timeouts, a client on the majority side never waits for more than 400 ms while members are silent: not when the failure
+ * begins, not when they are excluded, and not when they return. The normal build runs one case for each protocol and failure.
+ * {@code -Dconsort.silent.rounds=6} runs all of them: each set of victims, with each duration and load.
+ */
+class SilentMemberTest {
+
+    private static final long LIMIT_MILLIS = 400;
+    private static final int ROUNDS = Integer.getInteger("consort.silent.rounds", 0);
+
+    /** Failures end before the suspicion, at about the same time, or after the exclusion. */
+    private static final long[] DURATIONS_MILLIS = {3_000, 700, 2_000};
+
+    private static final long REJOIN_MILLIS = 1_500;
+
+    /** The defaults, which the simulator would shorten. */
+    private static final Map<String, String> PRODUCTION =
+            Map.of("suspicion.timeout.ms", "2000", "heartbeat.ms", "200", "join.retry.ms", "200", "damping.ms", "1000");
+
+    /** A protocol, its settings, and the settings with which the load soon fills what is retained for a silent member. */
+    enum Stack {
+        QUORUM(new QuorumFactory(), Map.of(), Map.of("quorum.log.bytes", "65536")),
+        DURABLE_QUORUM(new QuorumFactory(), Map.of("quorum.storage", "durable"), Map.of("quorum.log.bytes", "65536"));
+
+        // Factories have no state.
+        @SuppressWarnings("ImmutableEnumChecker")
+        final ClusterSim.Plan plan;
+
+        @SuppressWarnings("ImmutableEnumChecker")
+        private final Map<String, String> saturated;
+
+        Stack(ProtocolFactory protocol, Map<String, String> settings, Map<String, String> saturated) {
+            boolean durable = settings.containsValue("durable");
+            this.plan = new ClusterSim.Plan(
+                            List.of(protocol), List.of(), PRODUCTION, Optional.of(left -> false), durable)
+                    .with(settings);
+            this.saturated = saturated;
+        }
+    }
+
+    /** What happens to the victims. */
+    enum Failure {
+        PAUSE,
+        POWER_LOSS,
+        PARTITION,
+        /** They can send, but receive nothing. */
+        DEAF,
+        /** They can receive, but send nothing. */
+        MUTE,
+        /** Only the direction from the oldest member to them fails. */
+        LINK_FROM_OLDEST,
+        /** Only the direction from them to the oldest member fails. */
+        LINK_TO_OLDEST;
+
+        boolean isOfOneLink() {
+            return this == LINK_FROM_OLDEST || this == LINK_TO_OLDEST;
+        }
+
+        /** @param others the members that are not victims, the oldest first */
+        Stream<Fault> of(String victim, List<String> others, long millis) {
+            return switch (this) {
+                case PAUSE -> Stream.of(new Fault.Pause(victim, millis));
+                case POWER_LOSS -> Stream.of(new Fault.Kill(victim, true, Fault.DiskFate.KEPT, millis));
+                case PARTITION -> Stream.concat(DEAF.of(victim, others, millis), MUTE.of(victim, others, millis));
+                case DEAF -> others.stream().map(other -> new Fault.Cut(other, victim, millis));
+                case MUTE -> others.stream().map(other -> new Fault.Cut(victim, other, millis));
+                case LINK_FROM_OLDEST -> DEAF.of(victim, others.subList(0, 1), millis);
+                case LINK_TO_OLDEST -> MUTE.of(victim, others.subList(0, 1), millis);
+            };
+        }
+    }
+
+    /** The ranks of the victims in a group. Rank 0 is the oldest member, which leads. */
+    private record Victims(int members, Set<Integer> ranks) {}
+
+    private static final List<Victims> VICTIMS = List.of(
+            new Victims(3, Set.of(0)),
+            new Victims(3, Set.of(1)),
+            new Victims(3, Set.of(2)),
+            new Victims(5, Set.of(0)),
+            new Victims(5, Set.of(2)),
+            new Victims(5, Set.of(0, 1)),
+            new Victims(5, Set.of(1, 4)));
+
+    static Stream<Arguments> table() {
+        return Stream.of(Stack.values())
+                .flatMap(stack -> Stream.of(Failure.values()).map(failure -> Arguments.of(stack, failure)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("table")
+    void clients_of_the_majority_wait_for_400_ms_at_most(Stack stack, Failure failure) {
+        List<Victims> possible = VICTIMS.stream()
+                .filter(victims -> !failure.isOfOneLink() || !victims.ranks().contains(0))
+                .toList();
+        List<String> tooLong = new ArrayList<>();
+        int first = failure.ordinal() + 3 * stack.ordinal();
+        for (int i = first; i < first + Math.max(1, ROUNDS * possible.size()); i++) {
+            Victims victims = possible.get(i % possible.size());
+            long seed = (long) i / possible.size() + i % possible.size();
+            tooLong.addAll(
+                    run(stack.plan.with(isSaturated(seed) ? stack.saturated : Map.of()), failure, victims, seed));
+        }
+        assertEquals(List.of(), tooLong);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void the_test_notices_a_protocol_that_waits_too_long(Stack stack) {
+        ClusterSim.Plan slow = stack.plan.with(Map.of("response.timeout.ms", "450"));
+
+        assertNotEquals(List.of(), run(slow, Failure.PAUSE, VICTIMS.get(0), 4));
+    }
+
+    private static boolean isSaturated(long seed) {
+        return seed % 2 == 1;
+    }
+
+    /** Returns the waits that were too long. */
+    private static List<String> run(ClusterSim.Plan plan, Failure failure, Victims victims, long seed) {
+        List<String> names = oldestFirst(plan, Schedule.quiet(seed, victims.members()));
+        List<String> others = names.stream()
+                .filter(name -> !victims.ranks().contains(names.indexOf(name)))
+                .toList();
+        long start = 200 + seed * 37 % 100;
+        long millis = DURATIONS_MILLIS[(int) (seed % DURATIONS_MILLIS.length)] + seed * 53 % 300;
+        long loadMillis = start + millis + REJOIN_MILLIS;
+        Schedule schedule = Schedule.quiet(seed, victims.members())
+                .load(new Schedule.Load(loadMillis, 25_000, isSaturated(seed) ? 8_000 : 100, 1, 25_000))
+                .alsoFaults(names.stream()
+                        .filter(name -> !others.contains(name))
+                        .flatMap(victim -> failure.of(victim, others, millis))
+                        .map(fault -> new Schedule.Timed(start, fault))
+                        .toList());
+        ClientWaits waits = new ClientWaits();
+        String which = "seed " + seed + ", " + names + " without all but " + others + " from " + start + " for "
+                + millis + " ms";
+        ClusterSim.runOnce(plan, schedule, Trace.none(), waits).orThrow("SilentMemberTest, " + which);
+        return others.stream()
+                .filter(name -> waits.longest(name, loadMillis).millis() > LIMIT_MILLIS)
+                .map(name -> "\n" + which + ": " + name + " " + waits.longest(name, loadMillis))
+                .toList();
+    }
+
+    /** The order in which the members join depends on the seed, but not on the load or the faults that follow. */
+    private static List<String> oldestFirst(ClusterSim.Plan plan, Schedule schedule) {
+        SimResult result = ClusterSim.runOnce(plan, schedule.load(new Schedule.Load(0, 1_000, 1, 1)), Trace.none());
+        List<Event.Installed> views = result.history().all(Event.Installed.class);
+        return views.get(views.size() - 1).view().members().stream()
+                .map(Member::name)
+                .toList();
+    }
+}
