@@ -32,7 +32,8 @@ record RunPlan(Product product, Work work, int size, int members, Options option
             "threads",
             "time",
             "faults",
-            "drop");
+            "drop",
+            "settle");
     private static final int FAIL_WINDOW = 1 << 16;
     private static final int MOST_MEMBERS = 16;
     private static final int LARGEST = 1 << 20;

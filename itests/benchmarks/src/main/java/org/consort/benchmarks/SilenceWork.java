@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 final class SilenceWork {
 
     private static final Duration LONG_ANSWER = Duration.ofMinutes(5);
-    private static final long SETTLE_NANOS = 5_000_000_000L;
+    private static final long AGREE_NANOS = 5_000_000_000L;
     private static final long POLL_NANOS = 200_000_000;
     private static final int NOBODY = -1;
 
@@ -99,7 +99,7 @@ final class SilenceWork {
         if (!List.of("leader", "follower", "youngest").contains(wanted)) {
             throw new IllegalArgumentException("victim=" + wanted + ": leader, follower or youngest is needed");
         }
-        long endNanos = System.nanoTime() + SETTLE_NANOS;
+        long endNanos = System.nanoTime() + AGREE_NANOS;
         // What a member says of its role may be out of date after a fault.
         do {
             List<String> answers = members.ask(wanted.equals("youngest") ? "YOUNGEST" : "LEADER");
@@ -116,7 +116,7 @@ final class SilenceWork {
         members.ask("STOP");
         BitSet acknowledged = new BitSet();
         members.ask("ACKNOWLEDGED").forEach(keys -> acknowledged.or(SilenceMember.keys(keys)));
-        long endNanos = System.nanoTime() + SETTLE_NANOS;
+        long endNanos = System.nanoTime() + options.number("settle", 5000) * 1_000_000;
         while (true) {
             List<BitSet> rows = new ArrayList<>();
             for (int i = 0; i < members.size(); i++) {
