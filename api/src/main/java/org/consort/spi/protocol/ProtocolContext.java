@@ -70,7 +70,7 @@ public interface ProtocolContext {
     }
 
     /**
-     * Withdraws {@link #leavesOut} for a member that has learned of every decision that this one has agreed to. A new view has the same
+     * Withdraws {@link #leavesOut} for a member that has learned of every decision that this one has agreed to. A new view or epoch has the same
      * effect, so only a protocol that takes decisions within a view needs this.
      */
     default void includes(MemberId member) {}

@@ -44,6 +44,20 @@ class CrashReportsTest {
         }
     }
 
+    /** The epoch ends right after a bypassed member has returned, before the others have taken it out of their reports. */
+    @Test
+    void after_a_stack_change_that_waited_for_a_bypassed_member() {
+        ProtocolStack next = new ProtocolStack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
+        for (long seed = 1; seed <= 4; seed++) {
+            List<Schedule.Timed> faults = List.of(
+                    at(200, new Fault.Pause("c", 230)),
+                    at(300, new Fault.Restack("a", next)),
+                    at(1_200, new Fault.Crash("a", true, -1)),
+                    at(1_200, new Fault.Crash("b", true, -1)));
+            continues("c", seed, 3, faults);
+        }
+    }
+
     /** The oldest member coordinates the view change, but was cut off when the reports came. */
     @Test
     void the_coordinator_missed_them() {

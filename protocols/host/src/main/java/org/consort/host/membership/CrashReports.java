@@ -340,6 +340,9 @@ public final class CrashReports implements MembershipListener {
 
     @Override
     public void epochBegan(View view, Cause cause) {
+        // A member in this epoch has passed every decision of the last one, whose protocol can no longer report that.
+        leftOut.clear();
+        recordedLeftOut.clear();
         entered(view);
     }
 
