@@ -22,6 +22,9 @@ final class BypassPolicy {
     /** Bypassed members that have caught up. They stay in this set if they fall behind again, so that a change is not undone halfway. */
     private final BitSet returning = new BitSet();
 
+    /** Bypassed members that are reachable and have caught up, but were late too recently. */
+    private final BitSet unsteady = new BitSet();
+
     private boolean wantsChange;
 
     BypassPolicy(RingTopology ring, RingSettings settings, MemberStatus status) {
@@ -41,6 +44,11 @@ final class BypassPolicy {
     /** True if a member should be bypassed, or should return. */
     boolean wantsChange() {
         return wantsChange;
+    }
+
+    /** True if a bypassed member could return, had it not been late recently. */
+    boolean isUnsteady(int rank) {
+        return unsteady.get(rank);
     }
 
     /** The members to bypass, if these are excluded. None if the others would be too few. */
@@ -64,13 +72,15 @@ final class BypassPolicy {
         }
         BitSet gone = status.gone(ring.view());
         BitSet unresponsive = new BitSet();
+        unsteady.clear();
         unreachable = unconnected(monitor, ring.bypassed(), gone);
         for (int rank = 0; rank < ring.size(); rank++) {
             if (ring.isBypassed(rank) && !gone.get(rank)) {
                 unresponsive.set(rank, !monitor.isResponsive(rank));
                 unreachable.set(rank, unresponsive.get(rank) || !isHeard(monitor, rank, gone));
-                boolean hasCaughtUp = monitor.isSteady(rank) && backlog.lagBytes(rank) <= settings.windowBytes();
-                returning.set(rank, !unreachable.get(rank) && (returning.get(rank) || hasCaughtUp));
+                boolean isReady = !unreachable.get(rank) && backlog.lagBytes(rank) <= settings.windowBytes();
+                returning.set(rank, !unreachable.get(rank) && returning.get(rank) || isReady && monitor.isSteady(rank));
+                unsteady.set(rank, isReady && !returning.get(rank));
             }
         }
         if (ring.hasBypassed() && !permits(unreachable, gone)) {

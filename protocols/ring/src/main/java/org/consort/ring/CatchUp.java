@@ -89,7 +89,6 @@ final class CatchUp {
                 ring.id(donor),
                 ring.id()
                         .begin(context.frame(), MessageKind.CATCH_UP)
-                        .putLong(log.numbers().known() + 1)
-                        .putLong(acceptor.stableBeforeCut()));
+                        .putLong(log.numbers().known() + 1));
     }
 }

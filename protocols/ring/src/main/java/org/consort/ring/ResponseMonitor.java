@@ -84,6 +84,10 @@ final class ResponseMonitor {
         return dueNanos == Long.MAX_VALUE || nowNanos >= dueNanos;
     }
 
+    long periodNanos() {
+        return periodNanos;
+    }
+
     long nextDeadlineNanos() {
         return dueNanos;
     }

@@ -98,7 +98,9 @@ final class RingProtocol implements Protocol {
                 }
                 turn(nowNanos);
             }
-        } else if (!past.answer(of, from, kind, in)) {
+        } else if (past.answer(of, from, kind, in)) {
+            now.heardFromStraggler(from);
+        } else {
             ofAnotherView(from, kind, of, nowNanos);
         }
     }

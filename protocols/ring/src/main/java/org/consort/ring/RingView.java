@@ -38,6 +38,7 @@ final class RingView {
     private final ResponseMonitor monitor;
     private final BypassPolicy bypass;
     private final CatchUp catchUp;
+    private final OverdueMembers overdue;
 
     /** The bypassed members that are not known to have entered this ring. */
     private final BitSet absent;
@@ -75,6 +76,7 @@ final class RingView {
         monitor = new ResponseMonitor(log, status, context);
         bypass = new BypassPolicy(topology, shared.settings(), status);
         catchUp = new CatchUp(log, acceptor, monitor, context);
+        overdue = new OverdueMembers(topology, monitor, context);
         absent = topology.bypassed();
         absent.clear(topology.self());
         coordinator = new ViewChangeCoordinator(
@@ -151,6 +153,7 @@ final class RingView {
                 keepsView ? log.nextIndex() : next.index() + 1,
                 shared);
         following.log.follow(log);
+        following.overdue.follow(overdue, log.everywhere() > 0);
         return following;
     }
 
@@ -231,6 +234,7 @@ final class RingView {
 
     void frame(ReceivedFrame frame, long nowNanos) {
         monitor.heard(frame.from());
+        overdue.heard(frame.from());
         switch (frame.kind()) {
             case MessageKind.DATA -> data(frame);
             case MessageKind.HELLO -> hello(frame);
@@ -273,6 +277,14 @@ final class RingView {
             if (settled.isPresent()) {
                 sender.install(from, settled.get());
             }
+        }
+    }
+
+    /** A frame has arrived from a node that is still in an earlier ring. */
+    void heardFromStraggler(MemberId member) {
+        int rank = view().rankOf(member);
+        if (rank >= 0) {
+            overdue.heard(rank);
         }
     }
 
@@ -354,6 +366,7 @@ final class RingView {
         if (topology.isSelfBypassed()) {
             catchUp.tick(nowNanos);
         } else if (topology.hasBypassed()) {
+            overdue.tick(bypass);
             shared.limit().tick(nowNanos);
             if (shared.limit().isExhausted()) {
                 complainOfLaggards();
@@ -389,11 +402,10 @@ final class RingView {
 
     private void catchUp(int from, ByteReader in) {
         long first = in.getCounter();
-        long stable = in.getCounter();
         in.atEnd();
         in.check(topology.isBypassed(from), "a member of the ring asks for the backlog");
         // A frozen member gets no watermarks, but all blocks before a proposal's cut are stable.
-        log.deliverStable(stable);
+        log.deliverStable(acceptor.stableBeforeCut());
         if (backlog.has(first)) {
             sender.backlog(from, backlog, first, log.everywhere());
         }

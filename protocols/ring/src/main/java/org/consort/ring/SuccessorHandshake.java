@@ -9,7 +9,7 @@ import org.consort.spi.protocol.ProtocolContext;
 final class SuccessorHandshake {
 
     /** After this time, this member complains of a successor that has not entered the view. */
-    private static final long ENTRY_TIMEOUT_NANOS = 3_000_000_000L;
+    static final long ENTRY_TIMEOUT_NANOS = 3_000_000_000L;
 
     /**
      * For how long links to the successor must have been up without delivering anything. Some networks drop only large packets. The successor then

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.View;
+import org.consort.spi.Frame;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 import org.consort.testkit.sim.ByContact;
@@ -135,6 +138,67 @@ class BypassTest {
         passes(sim);
     }
 
+    /** It is never suspected and never falls behind, but its own clients, joins and leaves would wait forever. */
+    @ParameterizedTest
+    @ValueSource(longs = {100, 200})
+    void a_member_that_is_always_late_does_not_stay_bypassed(long lateMillis) {
+        ProtocolSim sim = bypassing("c", idle(3), 300);
+
+        for (long millis = 0; millis < 20_000 && sim.view("a").orElseThrow().number() == 1; millis += lateMillis + 20) {
+            sim.strike(new Fault.Pause("c", lateMillis));
+            run(sim, lateMillis + 20);
+        }
+
+        assertEquals(0, statistic(sim, "a", "ring.bypassed"));
+        passes(sim);
+    }
+
+    @Test
+    void a_joiner_that_never_enters_the_view_is_excluded_although_it_is_bypassed() {
+        ProtocolSim sim = started(idle(3));
+        sim.strike(new Fault.Join("d"));
+        while (sim.view("a").orElseThrow().size() == 3) {
+            sim.clock().runUntil(sim.clock().nowNanos() + VirtualClock.MILLI / 20);
+        }
+        sim.strike(new Fault.Pause("d", 20_000));
+        assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), BYPASS_MILLIS));
+        assertTrue(sim.view("d").isEmpty());
+
+        run(sim, 3_500);
+
+        assertEquals(3, sim.view("a").orElseThrow().size());
+        passes(sim);
+    }
+
+    @Test
+    void a_member_that_has_taken_part_stays_until_it_is_suspected() {
+        ProtocolSim sim = started(idle(5));
+        assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), 100));
+        sim.strike(new Fault.Pause("c", 10_000));
+        sim.submit("a", Delivery.ATOMIC);
+
+        run(sim, 11_000);
+
+        assertEquals(List.of(), sim.history().all(Event.Installed.class));
+        passes(sim);
+    }
+
+    @Test
+    void no_request_for_the_backlog_makes_a_block_stable() {
+        ProtocolSim sim = bypassing("c", idle(3), 1_000);
+        sim.strike(new Fault.Pause("b", 500));
+        SubmissionTag unstable = sim.submit("a", Delivery.ATOMIC);
+        run(sim, 20);
+
+        for (long first : new long[] {Long.MIN_VALUE, 0, 1}) {
+            sim.forge("c", "a", catchUp(sim, first));
+            sim.forge("c", "a", catchUp(sim, first, 1_000));
+        }
+
+        assertFalse(delivers(sim, "a", unstable, 100));
+        passes(sim);
+    }
+
     static Stream<Schedule> withoutBypass() {
         return Stream.of(
                 idle(2),
@@ -169,6 +233,15 @@ class BypassTest {
         sim.strike(new Fault.Pause(paused, pauseMillis));
         assertTrue(delivers(sim, "a", sim.submit("a", Delivery.ATOMIC), BYPASS_MILLIS));
         return sim;
+    }
+
+    /** A frame of the view's second ring. */
+    private static ByteBuffer catchUp(ProtocolSim sim, long... fields) {
+        Frame frame = RingId.firstOf(sim.view("a").orElseThrow()).next().begin(new Frame(), MessageKind.CATCH_UP);
+        Arrays.stream(fields).forEach(frame::putLong);
+        ByteBuffer bytes = ByteBuffer.allocate(frame.length());
+        frame.writeTo(bytes);
+        return ByteBuffer.wrap(bytes.array());
     }
 
     private static void run(ProtocolSim sim, long millis) {

@@ -1,0 +1,69 @@
+package org.consort.ring;
+
+import java.util.BitSet;
+import org.consort.spi.protocol.ProtocolContext;
+
+/**
+ * Complains of bypassed members that don't return, although they may be alive and are within the limit of the backlog. Nothing else would
+ * exclude them, so their own clients, joins and leaves would wait forever.
+ */
+final class OverdueMembers {
+
+    /** For how many response timeouts a member may answer without becoming steady enough to return. */
+    private static final int UNSTEADY_TIMEOUTS = 30;
+
+    private final RingTopology ring;
+    private final ResponseMonitor monitor;
+    private final ProtocolContext context;
+
+    /** The members that are not known to have entered the view. */
+    private final BitSet unseen = new BitSet();
+
+    /** By rank: for how long nothing but its delays has kept the member out of this ring. */
+    private final long[] unsteadyNanos;
+
+    private long bypassingNanos;
+
+    OverdueMembers(RingTopology ring, ResponseMonitor monitor, ProtocolContext context) {
+        this.ring = ring;
+        this.monitor = monitor;
+        this.context = context;
+        unsteadyNanos = new long[ring.size()];
+        unseen.set(0, ring.size());
+    }
+
+    /**
+     * Takes over what was known in the last ring.
+     *
+     * @param hasOrdered whether a block has passed all members of that ring
+     */
+    void follow(OverdueMembers last, boolean hasOrdered) {
+        for (int rank = 0; rank < ring.size(); rank++) {
+            int before = last.ring.view().rankOf(ring.id(rank));
+            if (before >= 0 && (!last.unseen.get(before) || hasOrdered && !last.ring.isBypassed(before))) {
+                unseen.clear(rank);
+            }
+        }
+    }
+
+    /** A frame of this ring or an earlier one has arrived. */
+    void heard(int rank) {
+        unseen.clear(rank);
+    }
+
+    /** Called in each period of the monitor. */
+    void tick(BypassPolicy policy) {
+        bypassingNanos += monitor.periodNanos();
+        for (int rank = 0; rank < ring.size(); rank++) {
+            unsteadyNanos[rank] += policy.isUnsteady(rank) ? monitor.periodNanos() : 0;
+            if (ring.isBypassed(rank) && unseen.get(rank) && bypassingNanos > SuccessorHandshake.ENTRY_TIMEOUT_NANOS) {
+                context.complain(
+                        ring.id(rank), "it has not entered view " + ring.view().number());
+            } else if (unsteadyNanos[rank] > UNSTEADY_TIMEOUTS * monitor.timeoutNanos(rank)) {
+                context.complain(
+                        ring.id(rank),
+                        "the ring bypasses it, and it is too often late to return; check its load, or raise response.timeout.ms");
+            }
+        }
+    }
+}
