@@ -32,6 +32,23 @@ class IncrementalRejoinTest {
     }
 
     @Test
+    void a_member_that_is_cut_off_every_ten_seconds_is_back_within_a_second_each_time() {
+        start(true);
+        for (int i = 1; i <= 8; i++) {
+            isolate("c");
+            cluster.network.run(3_000 + 37 * i);
+            long healedNanos = cluster.network.nowNanos();
+
+            rejoin();
+
+            long millis = (cluster.network.nowNanos() - healedNanos) / 1_000_000;
+            assertTrue(millis < 1_000, "back after " + millis + " ms");
+            assertEquals(i, count("c", "transfers.incremental.received"));
+            cluster.network.run(6_500);
+        }
+    }
+
+    @Test
     void a_member_that_missed_too_much_receives_the_whole_state() {
         cluster.settings = cluster.settings.with("recent.log.limit.bytes", "16384");
         start(true);
