@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
@@ -14,11 +15,15 @@ import org.consort.spi.MalformedException;
 public final class ByteStreamReader {
 
     private static final int FIELDS_BYTES = 64;
+    private static final int BUFFER_BYTES = 1 << 16;
 
     private final InputStream in;
     private final ByteBuffer fields = ByteBuffer.allocate(FIELDS_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private int position;
+    private int end;
 
-    /** Creates a reader. It does not buffer. */
+    /** Creates a reader. It buffers, so it may take more from the stream than it returns. */
     public ByteStreamReader(InputStream in) {
         this.in = in;
     }
@@ -46,14 +51,33 @@ public final class ByteStreamReader {
 
     /** The next bytes, which have no length before them. */
     public byte[] getRaw(int length) throws IOException {
-        byte[] bytes = in.readNBytes(length);
-        check(bytes.length == length, "it is truncated");
+        byte[] bytes = new byte[Math.min(length, BUFFER_BYTES)];
+        read(bytes, 0, bytes.length);
+        while (bytes.length < length) {
+            int filled = bytes.length;
+            bytes = Arrays.copyOf(bytes, (int) Math.min(length, 4L * filled));
+            read(bytes, filled, bytes.length);
+        }
         return bytes;
     }
 
     /** Reads the next bytes into the start of an array. */
     public void getRaw(byte[] target, int length) throws IOException {
-        check(in.readNBytes(target, 0, length) == length, "it is truncated");
+        read(target, 0, length);
+    }
+
+    private void read(byte[] target, int from, int to) throws IOException {
+        for (int at = from; at < to; ) {
+            if (position == end) {
+                position = 0;
+                end = Math.max(0, in.read(buffer));
+                check(end > 0, "it is truncated");
+            }
+            int part = Math.min(to - at, end - position);
+            System.arraycopy(buffer, position, target, at, part);
+            position += part;
+            at += part;
+        }
     }
 
     /** Throws {@link MalformedException} with this message if the condition is false. */

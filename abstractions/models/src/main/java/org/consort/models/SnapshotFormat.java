@@ -1,6 +1,5 @@
 package org.consort.models;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,7 +17,6 @@ public record SnapshotFormat(String model, int magic) {
     public static final int ANY_LENGTH = Integer.MAX_VALUE - 8;
 
     private static final int END = 0x454e4421;
-    private static final int BUFFER_BYTES = 1 << 16;
 
     /** Writes the content of a snapshot. */
     public interface ContentWriter {
@@ -48,7 +46,7 @@ public record SnapshotFormat(String model, int magic) {
      * @throws IOException if the stream fails, or the snapshot is truncated or invalid
      */
     public <S> S read(InputStream stream, ContentReader<S> content) throws IOException {
-        ByteStreamReader in = new ByteStreamReader(new BufferedInputStream(stream, BUFFER_BYTES));
+        ByteStreamReader in = new ByteStreamReader(stream);
         try {
             in.check(in.fields(Integer.BYTES).getInt() == magic, "it has another format or version");
             S state = content.read(in);

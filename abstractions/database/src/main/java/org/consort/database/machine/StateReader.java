@@ -106,16 +106,19 @@ final class StateReader {
     }
 
     private void readRows(RowStore store, Table table) throws IOException {
+        List<RowVersions> rows = new ArrayList<>();
         byte[] before = RowVersion.NO_VALUE;
         for (int length = keyLength(); length != NONE; length = keyLength()) {
             byte[] key = in.getRaw(length);
             in.check(Arrays.compareUnsigned(before, key) < 0, "rows out of order");
             before = key;
-            RowVersions versions = table.make(key);
+            RowVersions versions = new RowVersions(table, key);
+            rows.add(versions);
             readVersions(versions);
             tell(length);
             store.adopt(versions);
         }
+        table.load(rows);
     }
 
     private int keyLength() throws IOException {

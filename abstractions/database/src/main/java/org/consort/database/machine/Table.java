@@ -1,7 +1,7 @@
 package org.consort.database.machine;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -22,8 +22,8 @@ final class Table {
     /** Of locks that keep nobody from writing. */
     final LockScopes turns = new LockScopes();
 
-    private final ConcurrentNavigableMap<byte[], RowVersions> versionsByKey =
-            new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+    private ConcurrentNavigableMap<byte[], RowVersions> versionsByKey =
+            new ConcurrentSkipListMap<>(SortedRows.KEY_ORDER);
     long quota;
     private long bytes;
     private long rows;
@@ -58,6 +58,11 @@ final class Table {
         RowVersions versions = new RowVersions(this, key);
         versionsByKey.put(key, versions);
         return versions;
+    }
+
+    /** Takes over all rows from a snapshot, in the order of their keys. Called before other threads see this table. */
+    void load(List<RowVersions> sorted) {
+        versionsByKey = new ConcurrentSkipListMap<>(new SortedRows(sorted));
     }
 
     void remove(RowVersions versions) {

@@ -64,6 +64,10 @@ public final class StreamFraming {
 
         @Override
         public void write(byte[] source, int offset, int length) throws IOException {
+            if (length >= PIECE_BYTES / 2) {
+                writeDirectly(source, offset, length);
+                return;
+            }
             for (int at = 0; at < length; ) {
                 if (used == piece.length) {
                     flushPiece();
@@ -71,6 +75,16 @@ public final class StreamFraming {
                 int some = Math.min(length - at, piece.length - used);
                 System.arraycopy(source, offset + at, piece, used, some);
                 used += some;
+                at += some;
+            }
+        }
+
+        private void writeDirectly(byte[] source, int offset, int length) throws IOException {
+            flushPiece();
+            for (int at = 0; at < length; ) {
+                int some = Math.min(length - at, PIECE_BYTES);
+                out.write(int32(some));
+                out.write(source, offset + at, some);
                 at += some;
             }
         }
