@@ -212,7 +212,7 @@ public record HostSettings(
                 settings.number("message.limit.bytes", 64 * MIB, KIB, 256 * MIB),
                 settings.number("callback.limit.bytes", 16 * MIB, 64 * KIB, 1024 * MIB),
                 settings.number("transfer.tail.limit.bytes", 4096 * MIB, MIB, 1024 * 1024 * MIB),
-                settings.number("transfer.window.bytes", 4 * MIB, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES),
+                settings.number("transfer.window.bytes", 16 * MIB, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES),
                 settings.number("recent.log.limit.bytes", recentLogBytes, 0, 65_536 * MIB),
                 (int) settings.number("workers", 4, 1, 256),
                 settings.number("storage.log.bytes", 64 * MIB, 4 * KIB, 65_536 * MIB),

@@ -35,8 +35,8 @@ final class StateSender {
     private static final long TAIL_MEMORY_BYTES = 1L << 26;
     private static final long BEHIND_BYTES = 1L << 26;
 
-    /** The snapshot's writer may be this many windows ahead of the joiner. */
-    private static final int SNAPSHOT_WINDOWS = 2;
+    /** The snapshot's writer may be this far ahead of what the window allows to send. */
+    private static final long WRITE_AHEAD_BYTES = 1L << 22;
 
     /** The longest time that the snapshot's writer waits for the joiner before it continues in a file. */
     private static final long WRITER_WAIT_NANOS = 1_000_000_000L;
@@ -104,7 +104,7 @@ final class StateSender {
         // A model may have given up the last snapshot because it was open for too long.
         long waitNanos = restarts == 0 && context.environment().mayBlock() ? WRITER_WAIT_NANOS : 0;
         return new ChunkSender.Limits(
-                windowBytes, behindBytes, new OutgoingSnapshot.Limits(SNAPSHOT_WINDOWS * windowBytes, waitNanos));
+                windowBytes, behindBytes, new OutgoingSnapshot.Limits(windowBytes + WRITE_AHEAD_BYTES, waitNanos));
     }
 
     private boolean chunk(Chunk chunk) {

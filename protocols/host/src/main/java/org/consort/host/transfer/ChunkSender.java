@@ -29,7 +29,6 @@ public final class ChunkSender {
     private static final int TAIL_SHARE = 4;
 
     private static final int READ_BYTES = 1 << 18;
-    private static final int READS_AT_ONCE = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(ChunkSender.class);
 
@@ -66,10 +65,11 @@ public final class ChunkSender {
     private long furthest;
     private int followed;
 
-    /** Bytes from a spool, which begin at this offset: kept until the link takes them. */
-    private Queue<ByteBuffer> read = new ArrayDeque<>();
+    /** Bytes from spools, from {@link #readAt} to {@link #readEnd}: kept until the link takes them. */
+    private final Queue<ByteBuffer> read = new ArrayDeque<>();
 
-    private long readAt = -1;
+    private long readAt;
+    private long readEnd;
     private boolean reading;
     private boolean closed;
     private boolean broken;
@@ -178,7 +178,7 @@ public final class ChunkSender {
             congestion.lost();
         }
         sent = Math.max(sent, confirmed);
-        congestion.received(confirmed, clock.getAsLong());
+        congestion.received(confirmed, tail.end(), clock.getAsLong());
         if (confirmed < snapshotBytes) {
             snapshot.release(confirmed);
         } else {
@@ -199,7 +199,7 @@ public final class ChunkSender {
 
     /** Sends what the windows allow. */
     public void pump() {
-        while (!reading && !closed && !broken && sent < end() && sent < confirmed + congestion.bytes()) {
+        while (!closed && !broken && sent < end() && sent < confirmed + congestion.bytes()) {
             long most = Math.min(congestion.chunkBytes(), processed + limits.windowBytes() - sent);
             ByteBuffer bytes = most > 0 ? next((int) Math.min(most, partEnd() - sent)) : null;
             if (bytes == null) {
@@ -209,12 +209,12 @@ public final class ChunkSender {
             if (!wire.chunk(new Chunk(sent, end(), snapshotBytes, followed, bytes))) {
                 return;
             }
-            if (readAt == sent && !read.isEmpty()) {
+            if (!read.isEmpty()) {
                 skipRead(length);
             }
             sent += length;
             furthest = Math.max(furthest, sent);
-            congestion.sent(sent, sent - confirmed, clock.getAsLong());
+            congestion.sent(sent, sent - confirmed, tail.end(), clock.getAsLong());
         }
     }
 
@@ -225,13 +225,12 @@ public final class ChunkSender {
 
     /** The next bytes to send; null if they have to be read from a spool first. */
     private @Nullable ByteBuffer next(int most) {
-        ByteBuffer first = readAt == sent ? read.peek() : null;
+        readAhead();
+        ByteBuffer first = read.peek();
         if (first != null) {
             return first.slice(first.position(), Math.min(most, first.remaining()));
         }
-        LogTail.Stored stored = sent < snapshotBytes ? snapshot.stored(sent) : tail.stored(sent - snapshotBytes);
-        if (stored != null) {
-            readSpool(stored, sent);
+        if (stored(sent) != null) {
             return null;
         }
         return sent < snapshotBytes
@@ -253,24 +252,39 @@ public final class ChunkSender {
      */
     public void remind() {
         boolean isEmpty = isWritten() && end() == 0;
-        if (!reading && !closed && (sent > confirmed || isEmpty)) {
+        if (!closed && (sent > confirmed || isEmpty)) {
             wire.chunk(new Chunk(sent, end(), snapshotBytes, followed, ByteBuffer.allocate(0)));
         }
     }
 
-    private void readSpool(LogTail.Stored from, long offset) {
-        reading = true;
-        from.executor().execute(() -> {
-            Queue<ByteBuffer> pieces = read(from);
-            group.execute(() -> wasRead(offset, pieces));
-        });
+    private LogTail.@Nullable Stored stored(long offset) {
+        return offset < snapshotBytes ? snapshot.stored(offset) : tail.stored(offset - snapshotBytes);
     }
 
-    /** Reads several pieces at once, since each read needs a turn of the group's thread. */
-    private static Queue<ByteBuffer> read(LogTail.Stored from) {
+    /** Keeps a window's worth of a spool in memory, since each read needs a turn of the group's thread, and a busy one has few. */
+    private void readAhead() {
+        if (readAt != sent) {
+            read.clear();
+            readAt = sent;
+            readEnd = sent;
+        }
+        long offset = readEnd;
+        long bytes = congestion.bytes();
+        LogTail.Stored from = reading || offset >= Math.min(end(), sent + bytes) ? null : stored(offset);
+        if (from != null) {
+            reading = true;
+            from.executor().execute(() -> {
+                Queue<ByteBuffer> pieces = read(from, bytes);
+                group.execute(() -> wasRead(offset, pieces));
+            });
+        }
+    }
+
+    /** Reads about this many bytes; none if that fails. */
+    private static Queue<ByteBuffer> read(LogTail.Stored from, long bytes) {
         Queue<ByteBuffer> pieces = new ArrayDeque<>();
         try {
-            for (long at = from.offset(); pieces.size() < READS_AT_ONCE; ) {
+            for (long at = from.offset(); at < from.offset() + bytes; ) {
                 byte[] piece = from.source().read(at, READ_BYTES);
                 if (piece.length == 0) {
                     break;
@@ -287,15 +301,11 @@ public final class ChunkSender {
 
     private void wasRead(long offset, Queue<ByteBuffer> pieces) {
         reading = false;
-        if (closed) {
-            return;
+        if (offset == readEnd && offset >= sent) {
+            broken |= pieces.isEmpty();
+            read.addAll(pieces);
+            readEnd += pieces.stream().mapToLong(ByteBuffer::remaining).sum();
         }
-        if (pieces.isEmpty()) {
-            broken = true;
-            return;
-        }
-        read = pieces;
-        readAt = offset;
         pump();
     }
 

@@ -5,13 +5,17 @@ package org.consort.host.transfer;
  * whatever it has queued. So the window is what the path delivers in one round trip plus 25 ms. It follows the delay, as in TCP Vegas.
  *
  * <p>One chunk at a time is timed. A single late answer does not shrink the window, because a process may just have paused. Only a queue
- * that stands for a whole interval does, as in CoDel. Group's thread.
+ * that stands for a whole interval does, as in CoDel.
+ *
+ * <p>A transfer that gives way to a busy group never catches up with it. So it may queue for 100 ms while it is less than twice as fast as
+ * the log grows. Group's thread.
  */
 final class CongestionWindow {
 
     private static final long LEAST_BYTES = 1 << 14;
     private static final long FIRST_BYTES = 1 << 15;
     private static final long QUEUE_NANOS = 25_000_000L;
+    private static final long BUSY_QUEUE_NANOS = 100_000_000L;
     private static final long INTERVAL_NANOS = 200_000_000L;
     private static final int CHUNKS = 8;
     private static final long NONE = Long.MAX_VALUE;
@@ -23,6 +27,7 @@ final class CongestionWindow {
     private long timedOffset = NONE;
     private long timedNanos;
     private long timedBytes;
+    private long timedLogBytes;
 
     private long lateSinceNanos = NONE;
     private long lateTripNanos;
@@ -41,12 +46,17 @@ final class CongestionWindow {
         return (int) Math.min(RingBuffer.PIECE_BYTES, Long.highestOneBit(Math.max(FIRST_BYTES, bytes) / CHUNKS));
     }
 
-    /** The stream was sent up to an offset, and this many bytes are in the network now. */
-    void sent(long offset, long inFlightBytes, long nowNanos) {
+    /**
+     * The stream was sent up to an offset, and this many bytes are in the network now.
+     *
+     * @param logBytes how much the group has ordered since the transfer began
+     */
+    void sent(long offset, long inFlightBytes, long logBytes, long nowNanos) {
         if (timedOffset == NONE) {
             timedOffset = offset;
             timedNanos = nowNanos;
             timedBytes = inFlightBytes;
+            timedLogBytes = logBytes;
         }
     }
 
@@ -56,15 +66,16 @@ final class CongestionWindow {
     }
 
     /** The joiner has received everything below an offset. */
-    void received(long offset, long nowNanos) {
+    void received(long offset, long logBytes, long nowNanos) {
         if (offset < timedOffset) {
             return;
         }
         timedOffset = NONE;
         long tripNanos = Math.max(1, nowNanos - timedNanos);
         baseNanos = Math.min(baseNanos, tripNanos);
+        long queueNanos = 2 * (logBytes - timedLogBytes) > timedBytes ? BUSY_QUEUE_NANOS : QUEUE_NANOS;
         // A quarter more, or the window would grow too slowly over a long distance.
-        long allowedNanos = baseNanos + baseNanos / 4 + QUEUE_NANOS;
+        long allowedNanos = baseNanos + baseNanos / 4 + queueNanos;
         long fittingBytes = (long) ((double) timedBytes * allowedNanos / tripNanos);
         if (tripNanos <= allowedNanos) {
             lateSinceNanos = NONE;

@@ -21,6 +21,8 @@ class CongestionWindowTest {
     private long linkFreeNanos;
     private long sent;
     private long received;
+    private long logMegabits;
+    private long logBytes;
     private long longestQueueNanos;
 
     @ParameterizedTest
@@ -47,6 +49,20 @@ class CongestionWindowTest {
         assertTrue(share > 0.9, "used " + share);
     }
 
+    /** The group's own traffic delays the answers, except in a lucky moment now and then. */
+    @Test
+    void is_faster_than_a_busy_group_and_still_limits_its_queue() {
+        logMegabits = 100;
+        for (int i = 0; i < 5; i++) {
+            run(1000, 1, 1);
+            double share = run(1000, 80, 2);
+            assertTrue(share * 1000 > 2 * logMegabits, "used " + share);
+        }
+        run(8, 1, 10);
+        run(8, 1, 5);
+        assertTrue(longestQueueNanos < 130 * MILLI, "queued for " + longestQueueNanos);
+    }
+
     /** Returns the share of the link's capacity that was used. */
     private double run(long megabits, long tripMillis, long seconds) {
         long nanosPerByte = 8_000 / megabits;
@@ -58,12 +74,14 @@ class CongestionWindowTest {
                 linkFreeNanos = Math.max(linkFreeNanos, nowNanos) + window.chunkBytes() * nanosPerByte;
                 longestQueueNanos = Math.max(longestQueueNanos, linkFreeNanos - nowNanos);
                 answers.add(new Answer(sent, linkFreeNanos + tripMillis * MILLI));
-                window.sent(sent, sent - received, nowNanos);
+                window.sent(sent, sent - received, logBytes, nowNanos);
             }
             Answer answer = answers.remove();
-            nowNanos = Math.max(nowNanos, answer.atNanos());
+            long waitNanos = Math.max(0, answer.atNanos() - nowNanos);
+            nowNanos += waitNanos;
+            logBytes += waitNanos * logMegabits / 8_000;
             received = answer.offset();
-            window.received(received, nowNanos);
+            window.received(received, logBytes, nowNanos);
         }
         return (double) (received - before) * nanosPerByte / (seconds * 1000 * MILLI);
     }
