@@ -19,8 +19,8 @@ import org.consort.NodeSettings;
 import org.consort.NotExecutedException;
 
 /**
- * What the others notice when a member joins that needs a large state: {@code LargeJoin region|table PROTOCOL MIB [HEAP_MIB]}.
- * Two processes have it, and the second writes a little of it all the time, one write after the other. Then a third one joins,
+ * What the others notice when a member joins that needs a large state: {@code LargeJoin region|table PROTOCOL MIB [HEAP_MIB [WRITERS]]}.
+ * Two processes have it, and the second writes a little of it all the time, in each of its writer threads (one by default). Then a third one joins,
  * and is frozen for so long that it has to rejoin. Each has a heap that is half as large again as the state, unless said
  * otherwise; the heap is touched beforehand, and collected in short pauses.
  */
@@ -73,9 +73,9 @@ public final class LargeJoin {
         stop("writes without a joiner");
         write();
         long begin = System.nanoTime();
-        start();
+        String inGroup = start();
         String joined = ask(2, "SIZE");
-        System.out.println("joined after " + millisSince(begin) + " ms: " + joined);
+        System.out.println("joined after " + millisSince(begin) + " ms, " + inGroup + ": " + joined);
         stop("writes meanwhile");
         write();
         members.get(2).freeze(FROZEN);
@@ -104,10 +104,12 @@ public final class LargeJoin {
         return (System.nanoTime() - nanos) / 1_000_000;
     }
 
-    private void start() throws IOException, InterruptedException {
+    /** Starts a member, and returns how long its join took. */
+    private String start() throws IOException, InterruptedException {
         int heap = words.size() > 3 ? Integer.parseInt(words.get(3)) : Integer.parseInt(words.get(2)) * 3 / 2;
         List<String> arguments = new ArrayList<>(words.subList(0, 3));
         arguments.add(String.valueOf(members.size()));
+        arguments.add(words.size() > 4 ? words.get(4) : "1");
         File error = File.createTempFile("large-join-" + members.size() + "-", ".err");
         errors.add(error);
         members.add(ChildJvm.start(
@@ -121,7 +123,7 @@ public final class LargeJoin {
                         "-Dconsort.data=" + folders.data()),
                 arguments,
                 error));
-        members.get(members.size() - 1).await("READY", LIMIT);
+        return members.get(members.size() - 1).await("READY", LIMIT);
     }
 
     private String ask(int member, String order) throws IOException, InterruptedException {
@@ -160,17 +162,19 @@ public final class LargeJoin {
         private final MemberId first;
         private final LargeState state;
         private volatile boolean writes;
-        private Thread writer = new Thread();
-        private long count;
-        private long longestNanos;
+        private final int writerCount;
+        private final List<Thread> writers = new ArrayList<>();
+        private final AtomicLong count = new AtomicLong();
+        private final AtomicLong longestNanos = new AtomicLong();
 
-        private LargeMember(Group group, LargeState state) {
+        private LargeMember(Group group, LargeState state, int writerCount) {
+            this.writerCount = writerCount;
             this.group = group;
             this.first = group.self();
             this.state = state;
         }
 
-        /** Arguments: kind, protocol, mebibytes, number. */
+        /** Arguments: kind, protocol, mebibytes, number, writers. */
         public static void main(String[] arguments) throws Exception {
             PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
             int number = Integer.parseInt(arguments[3]);
@@ -181,9 +185,11 @@ public final class LargeJoin {
                     .seeds("127.0.0.1:" + FIRST_PORT)
                     .with("database.limit.bytes", ALL_HEAP)
                     .with("memory.limit.bytes", ALL_HEAP));
+            long begin = System.nanoTime();
             group.joined().get();
-            out.println("READY");
-            new LargeMember(group, LargeState.of(arguments[0], group, Integer.parseInt(arguments[2]))).obey(out);
+            out.println("READY " + millisSince(begin) + " ms without the start of the JVM and the node");
+            LargeState state = LargeState.of(arguments[0], group, Integer.parseInt(arguments[2]));
+            new LargeMember(group, state, Integer.parseInt(arguments[4])).obey(out);
         }
 
         private void obey(PrintStream out) throws IOException, InterruptedException {
@@ -229,30 +235,40 @@ public final class LargeJoin {
 
         private void write() {
             writes = true;
-            count = 0;
-            longestNanos = 0;
-            writer = new Thread(
-                    () -> {
-                        while (writes) {
-                            long begin = System.nanoTime();
-                            touch(count++);
-                            longestNanos = Math.max(longestNanos, System.nanoTime() - begin);
-                        }
-                    },
-                    "writer");
-            writer.start();
+            count.set(0);
+            longestNanos.set(0);
+            while (writers.size() < writerCount) {
+                Thread writer = new Thread(this::keepWriting, "writer");
+                writers.add(writer);
+                writer.start();
+            }
+        }
+
+        private void keepWriting() {
+            while (writes) {
+                long begin = System.nanoTime();
+                touch(count.getAndIncrement());
+                longestNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
+            }
         }
 
         private void stop() throws InterruptedException {
             writes = false;
-            writer.join();
+            for (Thread writer : writers) {
+                writer.join();
+            }
+            writers.clear();
         }
 
         private String told() {
             Runtime runtime = Runtime.getRuntime();
             return String.format(
                     "%d MiB of state, heap %d MiB of %d at most, %d writes, the longest %.1f ms",
-                    state.size(), runtime.totalMemory() >> 20, runtime.maxMemory() >> 20, count, longestNanos / 1e6);
+                    state.size(),
+                    runtime.totalMemory() >> 20,
+                    runtime.maxMemory() >> 20,
+                    count.get(),
+                    longestNanos.get() / 1e6);
         }
     }
 }
