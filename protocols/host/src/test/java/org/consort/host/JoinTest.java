@@ -19,6 +19,7 @@ import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class JoinTest {
 
@@ -176,14 +177,16 @@ class JoinTest {
     }
 
     @Test
+    @Timeout(120)
     void a_joiner_whose_sponsor_dies_during_the_restore_asks_another_when_the_restore_has_ended() {
         TestCluster cluster = new TestCluster("a", "b");
         Group c = startStreaming(cluster, "c");
         String sponsor = c.stateDetail().contains("from " + cluster.group("a").self()) ? "a" : "b";
         String other = sponsor.equals("a") ? "b" : "a";
+        String restoring = c.stateDetail();
         cluster.kill(sponsor);
         cluster.network.run(10_000);
-        assertTrue(c.stateDetail().contains("restoring"), "the models are still in use: " + c.stateDetail());
+        assertEquals(restoring, c.stateDetail(), "the models are still in use");
 
         cluster.network.streaming.clear();
         cluster.network.letGo("c/consort-orders-transfer");
@@ -192,6 +195,7 @@ class JoinTest {
     }
 
     @Test
+    @Timeout(120)
     void a_joiner_that_restores_slowly_gets_one_window_and_delays_no_other_joiner() {
         TestCluster cluster = new TestCluster("a", "b");
         Group c = startStreaming(cluster, "c");
