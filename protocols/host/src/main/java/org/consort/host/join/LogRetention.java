@@ -48,6 +48,9 @@ public final class LogRetention implements MembershipListener {
         /** Whether it had reported that it retains its state when it was removed. */
         boolean retains;
 
+        /** Until when its next incarnation may still ask for the entries, although its own end is known. */
+        long expectedUntilNanos = Long.MIN_VALUE;
+
         boolean isEjected;
 
         Replica(long index) {
@@ -177,8 +180,11 @@ public final class LogRetention implements MembershipListener {
         if (replica.removedIndex == 0) {
             return false;
         }
-        boolean mayHaveState =
-                state.isDurable() || replica.retains || state.missing().names().contains(name);
+        // A node that rejoins reports the end of its previous incarnation before it asks for the entries.
+        if (state.missing().names().contains(name)) {
+            replica.expectedUntilNanos = nowNanos + context.settings().timing().suspicionNanos();
+        }
+        boolean mayHaveState = state.isDurable() || replica.retains || nowNanos < replica.expectedUntilNanos;
         return !mayHaveState
                 || replica.isEjected
                 || log.firstIndex() > replica.removedIndex
