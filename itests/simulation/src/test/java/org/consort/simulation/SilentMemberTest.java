@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.consort.Member;
 import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.ClusterSim;
@@ -45,7 +46,8 @@ class SilentMemberTest {
     /** A protocol, its settings, and the settings with which the load soon fills what is retained for a silent member. */
     enum Stack {
         QUORUM(new QuorumFactory(), Map.of(), Map.of("quorum.log.bytes", "65536")),
-        DURABLE_QUORUM(new QuorumFactory(), Map.of("quorum.storage", "durable"), Map.of("quorum.log.bytes", "65536"));
+        DURABLE_QUORUM(new QuorumFactory(), Map.of("quorum.storage", "durable"), Map.of("quorum.log.bytes", "65536")),
+        RING(new RingFactory(), Map.of(), Map.of("ring.backlog.bytes", "1000000"));
 
         // Factories have no state.
         @SuppressWarnings("ImmutableEnumChecker")
@@ -161,7 +163,10 @@ class SilentMemberTest {
         String which = "seed " + seed + ", " + names + " without all but " + others + " from " + start + " for "
                 + millis + " ms";
         ClusterSim.runOnce(plan, schedule, Trace.none(), waits).orThrow("SilentMemberTest, " + which);
+        // A ring needs all links, so it does without one end of a broken link. That may be the oldest member.
+        boolean eitherEnd = failure.isOfOneLink() && plan.protocols().get(0) instanceof RingFactory;
         return others.stream()
+                .skip(eitherEnd ? 1 : 0)
                 .filter(name -> waits.longest(name, loadMillis).millis() > LIMIT_MILLIS)
                 .map(name -> "\n" + which + ": " + name + " " + waits.longest(name, loadMillis))
                 .toList();

@@ -66,7 +66,7 @@ final class BypassPolicy {
     }
 
     /** Takes the monitor's current findings into account. */
-    void update(ResponseMonitor monitor, Backlog backlog) {
+    void update(ResponseMonitor monitor, Backlog backlog, long nowNanos) {
         if (!isPossible()) {
             return;
         }
@@ -78,7 +78,10 @@ final class BypassPolicy {
             if (ring.isBypassed(rank) && !gone.get(rank)) {
                 unresponsive.set(rank, !monitor.isResponsive(rank));
                 unreachable.set(rank, unresponsive.get(rank) || !isHeard(monitor, rank, gone));
-                boolean isReady = !unreachable.get(rank) && backlog.lagBytes(rank) <= settings.windowBytes();
+                // A recent complaint would hold up the change.
+                boolean isReady = !unreachable.get(rank)
+                        && !status.isDisputed(ring.id(rank), nowNanos)
+                        && backlog.lagBytes(rank) <= settings.windowBytes();
                 returning.set(rank, !unreachable.get(rank) && returning.get(rank) || isReady && monitor.isSteady(rank));
                 unsteady.set(rank, isReady && !returning.get(rank));
             }

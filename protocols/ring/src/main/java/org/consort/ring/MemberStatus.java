@@ -239,6 +239,18 @@ final class MemberStatus {
         return false;
     }
 
+    /** Whether a member has recently complained of another, or another of it. */
+    boolean isDisputed(MemberId id, long nowNanos) {
+        for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
+            Pair pair = entry.getKey();
+            if (nowNanos - entry.getValue().lastNanos < FRESH_NANOS
+                    && (pair.deaf().equals(id) || pair.unheard().equals(id))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The members that do not hear each other, for a person; empty if there are none. */
     String brokenLinks(View view, long nowNanos) {
         List<String> pairs = new ArrayList<>();

@@ -49,6 +49,7 @@ final class RingView {
     private Ballot seen = Ballot.NONE;
     private boolean asked;
     private boolean outdated;
+    private boolean isCutOff;
     private long requestDueNanos = Long.MIN_VALUE;
     private long queryDueNanos = Long.MIN_VALUE;
     private long standBackUntilNanos = Long.MIN_VALUE;
@@ -308,6 +309,10 @@ final class RingView {
         }
         coordinator.yieldTo(acceptor.promised());
         acceptor.proceedIfWaiting(nowNanos);
+        if (isCutOff && coordinator.candidate() >= 0) {
+            isCutOff = false;
+            context.stalled("");
+        }
         if (stranded.isGivenUp(nowNanos)) {
             coordinator.begin(seen, nowNanos);
         } else if (coordinator.isActive()) {
@@ -362,7 +367,7 @@ final class RingView {
     }
 
     private void periodEnded(long nowNanos) {
-        bypass.update(monitor, backlog);
+        bypass.update(monitor, backlog, nowNanos);
         if (topology.isSelfBypassed()) {
             catchUp.tick(nowNanos);
         } else if (topology.hasBypassed()) {
@@ -393,7 +398,7 @@ final class RingView {
             absent.clear(rank);
             backlog.confirm(rank, probe.delivered());
             // Its lag is known best at this moment.
-            bypass.update(monitor, backlog);
+            bypass.update(monitor, backlog, nowNanos);
         } else if (!acceptor.isFrozen() && status.includes(topology.id(rank))) {
             // Not while frozen: this member may just have agreed to leave it out again.
             context.includes(topology.id(rank));
@@ -420,7 +425,10 @@ final class RingView {
 
     private void takePart(long nowNanos) {
         int candidate = coordinator.candidate();
-        if (candidate != topology.self()) {
+        if (candidate < 0) {
+            isCutOff = true;
+            coordinator.stallWithoutRing(nowNanos);
+        } else if (candidate != topology.self()) {
             if (nowNanos >= requestDueNanos) {
                 requestDueNanos = nowNanos + SAY_AGAIN_NANOS;
                 sender.request(candidate, acceptor.promised(), status, nowNanos);

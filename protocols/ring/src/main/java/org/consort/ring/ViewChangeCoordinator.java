@@ -83,14 +83,20 @@ final class ViewChangeCoordinator {
         return settled;
     }
 
-    /** Rank of the member that should coordinate: the oldest one that stays in the ring, or else the oldest that is not gone. */
+    /** Rank of the member that should coordinate: the oldest one that stays in the ring. It is -1 if all members of the ring are gone. */
     int candidate() {
         BitSet passedOver = status.gone(ring.view());
-        int oldest = passedOver.nextClearBit(0);
         passedOver.or(bypass.choose(passedOver));
         passedOver.or(ring.bypassed());
         int oldestInRing = passedOver.nextClearBit(0);
-        return oldestInRing < ring.size() ? oldestInRing : Math.min(oldest, ring.self());
+        return oldestInRing < ring.size() ? oldestInRing : -1;
+    }
+
+    /** Reports that only bypassed members are left. They are no quorum, so they don't begin a ballot that would stop the ring if it runs. */
+    void stallWithoutRing(long nowNanos) {
+        BitSet present = status.gone(ring.view());
+        present.flip(0, ring.size());
+        stall(present, nowNanos);
     }
 
     /** True if the member that started this ballot is not expected to finish it. */

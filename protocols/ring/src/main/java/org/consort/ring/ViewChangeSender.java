@@ -31,7 +31,8 @@ final class ViewChangeSender {
             MemberId id = ring.id(rank);
             frame.putByte((status.isCrashed(id) ? 1 : 0) | (status.isLeaving(id) ? 2 : 0));
         }
-        writePairs(frame, status.complaints(ring.id(ring.self()), nowNanos));
+        // The ring does not depend on what a bypassed member hears.
+        writePairs(frame, ring.isSelfBypassed() ? List.of() : status.complaints(ring.id(ring.self()), nowNanos));
         MemberCodec.write(frame, status.joiners(view, nowNanos));
         send(to, frame);
     }

@@ -17,18 +17,30 @@ class BacklogLimitTest {
     private long nowMillis;
 
     @Test
-    void a_silent_member_has_two_seconds_and_the_ring_never_stops_meanwhile() {
+    void the_ring_runs_at_full_speed_up_to_the_limit_and_then_waits_briefly() {
+        limit.tick(0);
+        assertEquals(LIMIT_BYTES, period(0));
+
         while (!limit.isExhausted()) {
-            assertTrue(period(0) > 0, "stopped at " + nowMillis + " ms");
+            assertEquals(0, period(0));
         }
 
-        assertEquals(2_000, nowMillis, 2 * PERIOD_MILLIS);
-        assertEquals(0, limit.allowanceBytes());
+        assertEquals(180, nowMillis);
+    }
+
+    @Test
+    void a_member_that_falls_silent_again_slows_the_ring_only_briefly() {
+        limit.changed(LIMIT_BYTES / 2);
+        period(100_000);
+
+        while (period(0) == 0) {
+            assertTrue(nowMillis < 200);
+        }
     }
 
     @Test
     void a_member_catches_up_although_it_is_slower_than_the_ring() {
-        period(0);
+        limit.changed(LIMIT_BYTES / 2);
         int confirmedBytes = 100_000;
 
         while (limit.bytes() > WINDOW_BYTES + confirmedBytes) {

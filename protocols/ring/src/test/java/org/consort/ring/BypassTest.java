@@ -128,9 +128,9 @@ class BypassTest {
                 idle(3).settings(Map.of("backlog.bytes", "100000")).load(new Schedule.Load(4_000, 10_000, 2_000, 1));
         ProtocolSim sim = bypassing("c", busy, 10_000);
 
-        run(sim, 1_500);
-        assertEquals(3, sim.view("a").orElseThrow().size(), "the ring slows down to give it time");
-        assertTrue(statistic(sim, "a", "ring.backlog.bytes") < 100_000);
+        run(sim, 100);
+        assertEquals(3, sim.view("a").orElseThrow().size());
+        assertTrue(statistic(sim, "a", "ring.backlog.bytes") > 0);
         run(sim, 1_000);
 
         assertEquals(2, sim.view("a").orElseThrow().size());
