@@ -275,19 +275,19 @@ class NetworkFaultsTest {
                 "sent to the joiner: " + sent + " bytes");
     }
 
-    /** The stages are measured by how much of the state was sent to the node. */
+    /** The stages are measured by how much was sent to the node of the rows that it has missed. */
     @ParameterizedTest
     @ValueSource(ints = {2, 50, 100})
     void an_excluded_node_rejoins_although_the_first_seed_is_killed_meanwhile(int percent) throws Exception {
         MultiHostGroup group = groupOf(3);
-        group.member(1).writeLargeRows();
         group.network.disconnect(3);
         Await.until("n3 is excluded", () -> group.member(1).state().equals("ACTIVE n1,n2"), group.member(1)::state);
+        group.member(1).writeLargeRows();
         group.network.limitRate(3, 40_000);
         long stage = group.network.sentBytes(3)
                 + (long) percent * MemberProgram.LARGE_ROWS * MemberProgram.LARGE_ROW_BYTES / 100;
         group.network.connect(3);
-        Await.until("n3 receives the state", () -> group.network.sentBytes(3) >= stage, group.member(3)::state);
+        Await.until("n3 receives the rows", () -> group.network.sentBytes(3) >= stage, group.member(3)::state);
 
         group.kill(1);
 
