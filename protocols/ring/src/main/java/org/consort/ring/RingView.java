@@ -496,6 +496,14 @@ final class RingView {
         seen = theirs.compareTo(seen) > 0 ? theirs : seen;
         asked |= !theirs.isNone();
         request.tell(status, view(), nowNanos);
+        for (MemberStatus.Pair pair : request.complaints()) {
+            if (view().rankOf(pair.deaf()) == frame.from() && topology.isBypassed(view().rankOf(pair.unheard()))) {
+                // There is no doubt which of the two has to go, and the sender's clients wait if its backlog is full.
+                context.complain(
+                        pair.unheard(),
+                        "the ring bypasses it, and " + pair.deaf().name() + " suspects it");
+            }
+        }
     }
 
     private void flush(ReceivedFrame frame, long nowNanos) {
