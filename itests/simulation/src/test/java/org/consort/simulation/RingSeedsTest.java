@@ -90,6 +90,16 @@ class RingSeedsTest {
     }
 
     @Test
+    void a_bypassed_member_is_excluded_if_only_a_member_other_than_the_coordinator_has_a_full_backlog() {
+        RingRuns.BYPASS_WORLD.pass(1841426707714108L);
+    }
+
+    @Test
+    void a_bypassed_member_continues_when_the_crashed_others_are_back() {
+        RingRuns.BYPASS_WORLD.pass(5928);
+    }
+
+    @Test
     void rings_that_bypass_members_pass_fresh_seeds() {
         Seeds.passFresh("BYPASS", RingRuns.BYPASS, Long.getLong("consort.fresh", 200) / 4);
         Seeds.passFresh("BYPASS_WORLD", RingRuns.BYPASS_WORLD, Long.getLong("consort.fresh", 200) / 8);

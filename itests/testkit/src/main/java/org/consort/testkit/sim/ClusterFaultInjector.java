@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.consort.Group;
 import org.consort.View;
 import org.consort.spi.transport.CrashEvidence;
 
@@ -266,13 +267,22 @@ final class ClusterFaultInjector {
                 sim.disk(who).losePower();
             }
             // A machine that failed has to return, or the others may have to wait for it forever.
-            if (!left || !evident) {
-                repairs.add(() -> sim.start(who));
-            }
+            repairs.add(() -> {
+                if (!left || !evident || isAwaited(node)) {
+                    sim.start(who);
+                }
+            });
             if (restartMillis >= 0) {
                 sim.context().clock.after(restartMillis * VirtualClock.MILLI, () -> sim.start(who));
             }
         });
+    }
+
+    /** A member that was bypassed lacks acknowledged entries. So it waits for a dead member, even for one that was about to leave. */
+    private boolean isAwaited(SimNode dead) {
+        return sim.alive().stream()
+                .anyMatch(node -> node.group().state() == Group.State.BLOCKED
+                        && node.group().view().contains(dead.self()));
     }
 
     private void leave(SimNode node) {
