@@ -58,6 +58,7 @@ final class AccessFilter implements Preprocessor {
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
         HttpServletRequest asked = (HttpServletRequest) request;
+        BodyReader.closeUnlessRead(asked, (HttpServletResponse) response);
         try {
             if (!OPEN.contains(asked.getRequestURI())) {
                 asked = check(asked);

@@ -3,6 +3,7 @@ package org.consort.http;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,16 @@ final class BodyReader implements ReadListener {
 
     static boolean hasBody(HttpServletRequest request) {
         return request.getContentLengthLong() > 0 || request.getHeader("Transfer-Encoding") != null;
+    }
+
+    /**
+     * Lets the response announce that the connection closes, unless {@link #read} gets the whole body first. The server closes a connection whose
+     * body is unread. Without the announcement, the client would send its next request on that connection, and get no answer.
+     */
+    static void closeUnlessRead(HttpServletRequest request, HttpServletResponse response) {
+        if (hasBody(request)) {
+            response.setHeader("Connection", "close");
+        }
     }
 
     /**
@@ -64,13 +75,14 @@ final class BodyReader implements ReadListener {
             if (body.size() > limitBytes) {
                 whole.completeExceptionally(tooLarge(limitBytes));
             } else if (!exchange.hold(read)) {
-                whole.completeExceptionally(Exchange.noMemory().header("Connection", "close"));
+                whole.completeExceptionally(Exchange.noMemory());
             }
         }
     }
 
     @Override
     public void onAllDataRead() {
+        exchange.keepConnection();
         whole.complete(body.toByteArray());
     }
 
@@ -80,21 +92,18 @@ final class BodyReader implements ReadListener {
     }
 
     private static Problem incomplete(Throwable failure) {
-        return Problem.bad("no-body", "the request body is incomplete: " + failure.getMessage())
-                .header("Connection", "close");
+        return Problem.bad("no-body", "the request body is incomplete: " + failure.getMessage());
     }
 
     private static Problem late() {
-        return new Problem(Problem.REQUEST_TIMEOUT, "too-slow", "timed out reading the request body")
-                .header("Connection", "close");
+        return new Problem(Problem.REQUEST_TIMEOUT, "too-slow", "timed out reading the request body");
     }
 
     private static Problem tooLarge(int limit) {
         return new Problem(
-                        Problem.TOO_LARGE,
-                        "too-large",
-                        "the request body exceeds the limit of " + limit
-                                + " bytes: see 'body.limit.bytes' in org.consort.http.cfg")
-                .header("Connection", "close");
+                Problem.TOO_LARGE,
+                "too-large",
+                "the request body exceeds the limit of " + limit
+                        + " bytes: see 'body.limit.bytes' in org.consort.http.cfg");
     }
 }

@@ -47,6 +47,11 @@ final class Exchange {
         return requestMemory.hold(bytes);
     }
 
+    /** The request's body is read, so the connection can carry another request. */
+    void keepConnection() {
+        response.setHeader("Connection", null);
+    }
+
     /** The client has the response, or has gone. */
     void end() {
         if (ended.compareAndSet(false, true)) {

@@ -85,6 +85,16 @@ class SlowClientsTest {
         return socket;
     }
 
+    @Test
+    void a_response_before_the_end_of_the_body_announces_that_the_connection_closes() throws IOException {
+        for (String path : List.of("/no-such-path", "/features")) {
+            String head = readUntil(send("POST", path, 2, "{"), "\r\n\r\n");
+            assertTrue(head.startsWith("HTTP/1.1 40") && head.contains("Connection: close"), head);
+        }
+        String head = readUntil(send("POST", "/locks", 2, "{}"), "\r\n\r\n");
+        assertTrue(head.startsWith("HTTP/1.1 400") && !head.contains("Connection: close"), head);
+    }
+
     private int locks() throws IOException, InterruptedException {
         return read("GET", "/locks", "").get("locks").size();
     }
