@@ -30,6 +30,10 @@ public final class LargeJoin {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String ALL_HEAP = String.valueOf(Runtime.getRuntime().maxMemory());
     private static final long AGAIN_NANOS = 1_000_000L;
+
+    /** A group that has 1 GiB of state has usually run for long enough that the JIT compiler is idle. */
+    private static final long WARM_UP_NANOS = 20_000_000_000L;
+
     private static final long ALONE_NANOS = 5_000_000_000L;
 
     /** Longer than any silence that members tolerate. */
@@ -68,6 +72,9 @@ public final class LargeJoin {
         start();
         System.out.println("filled: " + ask(0, "FILL"));
         System.out.println("the other has it: " + ask(1, "SIZE"));
+        write();
+        Await.moment(System.nanoTime() + WARM_UP_NANOS);
+        stop("writes to warm up");
         write();
         Await.moment(System.nanoTime() + ALONE_NANOS);
         stop("writes without a joiner");

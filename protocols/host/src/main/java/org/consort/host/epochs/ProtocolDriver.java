@@ -13,6 +13,7 @@ import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.peers.FailureDetector;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.submission.SubmissionPacer;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
@@ -31,10 +32,17 @@ public final class ProtocolDriver implements MembershipListener {
     private final Peers peers;
     private final FailureDetector detector;
     private final SubmissionQueue submissions;
+    private final SubmissionPacer pacer;
     private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
 
     public ProtocolDriver(
-            MemberContext context, Epochs epochs, Peers peers, FailureDetector detector, SubmissionQueue submissions) {
+            MemberContext context,
+            Epochs epochs,
+            Peers peers,
+            FailureDetector detector,
+            SubmissionQueue submissions,
+            SubmissionPacer pacer) {
+        this.pacer = pacer;
         this.context = context;
         this.epochs = epochs;
         this.peers = peers;
@@ -141,7 +149,7 @@ public final class ProtocolDriver implements MembershipListener {
     }
 
     /** Submits the waiting blocks to the protocol, as long as it accepts them. They carry this member's ordinal. */
-    public void submitWaiting(int ordinal) {
+    public void submitWaiting(int ordinal, long now) {
         Protocol protocol = epochs.machine();
         // A machine whose epoch has ended would take blocks that belong to the next one.
         if (protocol == null || epochs.isEnding()) {
@@ -150,9 +158,15 @@ public final class ProtocolDriver implements MembershipListener {
 
         for (Delivery level : LEVELS) {
             while (protocol.accepts()) {
-                Optional<Block> block = submissions.take(level, ordinal);
+                // A joiner gets only the log, so other messages are not limited.
+                boolean isLogged = level == Delivery.ATOMIC;
+                int mostBytes = isLogged ? pacer.allowedBytes(now) : Block.LIMIT_BYTES;
+                Optional<Block> block = mostBytes == 0 ? Optional.empty() : submissions.take(level, ordinal, mostBytes);
                 if (block.isEmpty()) {
                     break;
+                }
+                if (isLogged) {
+                    pacer.submitted(block.get().length(), now);
                 }
                 protocol.submit(block.get());
             }

@@ -22,6 +22,7 @@ import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.GroupState;
 import org.consort.host.transfer.Credit;
+import org.consort.host.transfer.JoinThrottle;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
@@ -405,6 +406,14 @@ public final class Sponsor implements MembershipListener {
                 outgoing.tick();
             }
         }
+    }
+
+    /** How many bytes per second each member may write, so that all joiners catch up. Called once for each tick. */
+    public long writeLimit(long nowNanos) {
+        return transfers.values().stream()
+                .mapToLong(outgoing -> outgoing.writeLimit(nowNanos))
+                .min()
+                .orElse(JoinThrottle.UNLIMITED);
     }
 
     private void countRestart(MemberId id, StateSender outgoing) {

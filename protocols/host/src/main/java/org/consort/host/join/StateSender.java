@@ -17,6 +17,7 @@ import org.consort.host.state.GroupState;
 import org.consort.host.transfer.Chunk;
 import org.consort.host.transfer.ChunkSender;
 import org.consort.host.transfer.Credit;
+import org.consort.host.transfer.JoinThrottle;
 import org.consort.host.transfer.LogTail;
 import org.consort.host.transfer.OutgoingSnapshot;
 import org.consort.host.transfer.Spool;
@@ -56,6 +57,7 @@ final class StateSender {
     private final GroupState state;
     private final FrameSender sender;
     private final Consumer<String> wroteState;
+    private final JoinThrottle throttle;
 
     /** The position after which the stream begins; none if it begins with a snapshot. */
     private LogPosition after = LogPosition.NONE;
@@ -86,6 +88,7 @@ final class StateSender {
         this.transfer = transfer;
         this.heardNanos = nowNanos;
         HostSettings.Bounds bounds = context.settings().bounds();
+        this.throttle = new JoinThrottle(bounds.throttleMinBytes(), nowNanos);
         LogTail tail = new LogTail(
                 context::execute,
                 new LogTail.Overflow(
@@ -192,9 +195,15 @@ final class StateSender {
         return hasAll || delayNanos <= DELAY_LIMIT_NANOS && nowNanos - markNanos <= DELAY_LIMIT_NANOS;
     }
 
+    /** How many bytes per second each member may write, for this joiner's sake. Called once for each tick. */
+    long writeLimit(long nowNanos) {
+        return throttle.limit(stream.processed(), stream.logBytes(), hasCaughtUp(nowNanos), nowNanos);
+    }
+
     void block(Block block) {
         if (!admitted && block.level() == Delivery.ATOMIC) {
             stream.append(block);
+            throttle.wrote(block.origin());
         }
     }
 

@@ -64,6 +64,7 @@ import org.consort.host.state.RetainedState;
 import org.consort.host.storage.DivergenceLog;
 import org.consort.host.storage.EpochLog;
 import org.consort.host.storage.LogStorage;
+import org.consort.host.submission.SubmissionPacer;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.update.BundleUpdates;
 import org.consort.host.update.ModelBundleUpdates;
@@ -126,6 +127,7 @@ public final class LocalMember {
     private final Owner owner;
     private final MemberContext context;
     private final SubmissionQueue submissions;
+    private final SubmissionPacer pacer;
     private final SilenceDetector silence;
     private final Peers peers;
     private final NetworkPaths paths;
@@ -199,7 +201,8 @@ public final class LocalMember {
                 host.environment().dataDirectory(),
                 host.executors().records());
         epochs = new Epochs(context.self(), upcalls);
-        driver = new ProtocolDriver(context, epochs, peers, detector, submissions);
+        pacer = new SubmissionPacer(3 * timing.heartbeatNanos());
+        driver = new ProtocolDriver(context, epochs, peers, detector, submissions, pacer);
         state = new GroupState(
                 context,
                 applier,
@@ -212,7 +215,7 @@ public final class LocalMember {
         pauses = new PauseMeter(context.name(), host.counters().pauses()::add);
         reads = new LinearizableReads(context, state, epochs, submissions);
         votes = new VoteAnswers(context, state, epochs, submissions);
-        backpressure = new Backpressure(context, peers, sender, submissions, divergence);
+        backpressure = new Backpressure(context, peers, sender, submissions, divergence, pacer);
         orderingWatchdog =
                 new OrderingWatchdog(context, state, peers, submissions, backpressure, pauses, this::orderingStopped);
         models = new MemberModels(context, owner.group(), owner.models(), applier, submissions, reads, votes);
@@ -307,6 +310,7 @@ public final class LocalMember {
         frames.fromPeer(FrameKind.AWAY, transportUpdate::announced);
         frames.fromPeer(FrameKind.AWAY_HEARD, (from, in, now) -> transportUpdate.acknowledged(from.id, in.getLong()));
         frames.fromPeer(FrameKind.SLOW, (from, in, now) -> backpressure.notice(from, in.getByte() != 0, now));
+        frames.fromPeer(FrameKind.THROTTLE, backpressure::writesLimited);
         frames.fromPeer(FrameKind.MEMBER_REPORT, (from, in, now) -> statistics.heard(from, MemberReport.read(in), now));
         frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.heardFailure(from, in.getText()));
         frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.heard(from, ForceFrame.read(in)));
@@ -530,7 +534,7 @@ public final class LocalMember {
                         && submissions.hasWaiting()
                         && !backpressure.isThrottled(now)
                         && state.excluded().isEmpty()) {
-                    driver.submitWaiting(state.ordinal());
+                    driver.submitWaiting(state.ordinal(), now);
                 }
                 reads.ask(now);
                 epochs.burstEnd(now);
@@ -555,11 +559,13 @@ public final class LocalMember {
             epochs.deadline(now);
             recovery.deadline(now);
             models.deadline(now);
+            pacer.deadline();
         }
 
         @Override
         public long nextDeadlineNanos() {
             long next = Math.min(models.timers().next(), epochs.nextDeadlineNanos());
+            next = Math.min(next, pacer.nextDeadlineNanos());
             return Math.min(next, Math.min(recovery.nextDeadlineNanos(), stackChange.nextDeadlineNanos()));
         }
 
@@ -581,6 +587,7 @@ public final class LocalMember {
                 crashReports.renew(now);
                 detector.tick(now);
                 sponsor.tick(now);
+                backpressure.limitWrites(sponsor.writeLimit(now), now);
                 trimRecentLog(now);
                 merge.tick(now);
                 votes.tick();

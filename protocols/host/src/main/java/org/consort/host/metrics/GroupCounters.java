@@ -31,6 +31,8 @@ public final class GroupCounters {
         TRANSFER_SENT_BYTES,
         /** Bytes of group state, and of the log after it, that came from sponsors. */
         TRANSFER_RECEIVED_BYTES,
+        /** How often this member began to limit the group's writes for a joiner. */
+        TRANSFER_THROTTLES,
         /** How often the member that orders the log has changed, checked once a second. */
         LEADER_CHANGES,
         REJOINS,

@@ -9,8 +9,11 @@ import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.storage.DivergenceLog;
+import org.consort.host.submission.SubmissionPacer;
 import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.transfer.JoinThrottle;
 import org.consort.host.wire.FrameKind;
+import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +21,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits memory use when this member's callbacks, or the disk behind its divergence log, lag behind. It asks all members to stop submitting
  * until this member has caught up. Their submission queues then fill up and answer BUSY, while heartbeats, views and the protocol continue.
- * A callback that makes no progress for too long must not block the others: this member then leaves and says why. Group's thread.
+ * A callback that makes no progress for too long must not block the others: this member then leaves and says why.
+ *
+ * <p>It also passes on a sponsor's {@link JoinThrottle}, which slows the members down but does not stop them. Group's thread.
  */
 public final class Backpressure {
 
@@ -29,11 +34,13 @@ public final class Backpressure {
     private final FrameSender sender;
     private final SubmissionQueue submissions;
     private final DivergenceLog divergence;
+    private final SubmissionPacer pacer;
     private final Callbacks callbacks;
     private final long limitBytes;
     private final long stallNanos;
     private final long noticeNanos;
     private boolean lagging;
+    private boolean limitsWrites;
     private long lastDone;
     private long progressNanos;
 
@@ -42,7 +49,9 @@ public final class Backpressure {
             Peers peers,
             FrameSender sender,
             SubmissionQueue submissions,
-            DivergenceLog divergence) {
+            DivergenceLog divergence,
+            SubmissionPacer pacer) {
+        this.pacer = pacer;
         this.context = context;
         this.peers = peers;
         this.sender = sender;
@@ -70,6 +79,34 @@ public final class Backpressure {
     /** A member reports that it can't keep up, or that it can again. It repeats the notice, since one may be lost. */
     public void notice(Peer from, boolean slow, long nowNanos) {
         from.slowUntilNanos = slow ? nowNanos + noticeNanos : Long.MIN_VALUE;
+    }
+
+    /** Tells all members how many bytes per second each may write, for the sake of this member's joiners. Called at every tick. */
+    public void limitWrites(long bytesPerSecond, long nowNanos) {
+        boolean limits = bytesPerSecond != JoinThrottle.UNLIMITED;
+        if (limits || limitsWrites) {
+            pacer.limit(context.self(), bytesPerSecond, nowNanos);
+            sender.toMembers(FrameKind.THROTTLE, new ByteWriter().putLong(bytesPerSecond), nowNanos);
+        }
+        if (limits && !limitsWrites) {
+            context.counters().add(Count.TRANSFER_THROTTLES);
+            LOG.info(
+                    "group={} each member's writes are limited to {} KiB/s until a joiner has caught up; see transfer.throttle.min.bytes",
+                    context.name(),
+                    bytesPerSecond >> 10);
+        } else if (limitsWrites && !limits) {
+            LOG.info("group={} writes are no longer limited for a joiner", context.name());
+        }
+        limitsWrites = limits;
+    }
+
+    /** A sponsor limits this member's writes. */
+    public void writesLimited(Peer from, ByteReader in, long nowNanos) {
+        long bytesPerSecond = in.getLong(1, Long.MAX_VALUE);
+        in.atEnd();
+        if (from.member) {
+            pacer.limit(from.id, bytesPerSecond, nowNanos);
+        }
     }
 
     /** After every burst. */

@@ -152,15 +152,15 @@ final class BlockBuilder {
         return handedSeq;
     }
 
-    /** All that waits in the oldest slab. On the group's thread. */
-    Taken take(int origin) {
+    /** What waits in the oldest slab, up to the entry that reaches this positive size. On the group's thread. */
+    Taken take(int origin, int mostBytes) {
         while (true) {
             Segment first = segments.peekFirst();
             if (first == null) {
                 return Taken.NONE;
             }
             if (first.taken < first.filled) {
-                return take(first, origin);
+                return take(first, origin, mostBytes);
             }
             if (!first.closed) {
                 return Taken.NONE;
@@ -170,13 +170,20 @@ final class BlockBuilder {
         }
     }
 
-    private Taken take(Segment first, int origin) {
-        Block block = new Block(origin, level, first.entries, first.slab, first.taken, first.filled - first.taken);
-        handedSeq += first.entries;
-        waitingEntries -= first.entries;
-        first.taken = first.filled;
-        first.entries = 0;
-        if (first.closed) {
+    private Taken take(Segment first, int origin, int mostBytes) {
+        int entries = first.entries;
+        int length = first.filled - first.taken;
+        if (length > mostBytes) {
+            for (entries = 0, length = 0; length < mostBytes; entries++) {
+                length += Entries.HEADER + Entries.length(first.slab.bytes(), first.taken + length);
+            }
+        }
+        Block block = new Block(origin, level, entries, first.slab, first.taken, length);
+        handedSeq += entries;
+        waitingEntries -= entries;
+        first.taken += length;
+        first.entries -= entries;
+        if (first.closed && first.entries == 0) {
             segments.removeFirst();
             return new Taken(block, true);
         }

@@ -204,8 +204,12 @@ public final class SubmissionQueue {
         }
     }
 
-    /** The next block of a level, if anything waits: borrowed until the next call of this. Group's thread only. */
-    public Optional<Block> take(Delivery level, int origin) {
+    /**
+     * The next block of a level, if anything waits: borrowed until the next call of this. Group's thread only.
+     *
+     * @param mostBytes positive; the entry that reaches this size is the block's last
+     */
+    public Optional<Block> take(Delivery level, int origin, int mostBytes) {
         settle();
         lock.lock();
         try {
@@ -213,7 +217,7 @@ public final class SubmissionQueue {
                 return Optional.empty();
             }
             woken = false;
-            BlockBuilder.Taken taken = levels[level.ordinal()].take(origin);
+            BlockBuilder.Taken taken = levels[level.ordinal()].take(origin, mostBytes);
             Block block = taken.block();
             if (block == null) {
                 return Optional.empty();

@@ -187,6 +187,11 @@ public final class ChunkSender {
         }
     }
 
+    /** How much the log has grown since the stream began. */
+    public long logBytes() {
+        return tail.appendedBytes();
+    }
+
     /** What the joiner has received. */
     public long confirmed() {
         return confirmed;

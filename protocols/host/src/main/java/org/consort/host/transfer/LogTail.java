@@ -206,6 +206,11 @@ public final class LogTail {
         return end;
     }
 
+    /** How much was appended. */
+    long appendedBytes() {
+        return end - missedEnd;
+    }
+
     /** How much the joiner has yet to confirm. */
     long length() {
         return end - begin;

@@ -44,6 +44,9 @@ public final class FrameKind {
     /** The joiner has named a transfer that the sender does not serve, or no longer does: [long transfer, 0 if the joiner knows none yet]. */
     public static final int ENDED = 14;
 
+    /** A sponsor limits what the receiver submits to the log: [long bytes per second, {@link Long#MAX_VALUE} for no limit]. */
+    public static final int THROTTLE = 15;
+
     /** For a forced change of the stack: {@link ForceFrame}. */
     public static final int FORCE = 40;
 

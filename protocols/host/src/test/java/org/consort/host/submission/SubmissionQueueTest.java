@@ -41,13 +41,13 @@ class SubmissionQueueTest {
         for (int i = 0; i < 10; i++) {
             submit(100);
         }
-        Block block = submissions.take(Delivery.ATOMIC, 3).orElseThrow();
+        Block block = submissions.take(Delivery.ATOMIC, 3, Block.LIMIT_BYTES).orElseThrow();
 
         assertEquals(10, block.entries());
         assertEquals(3, block.origin());
         assertEquals(1, wakes.get());
         assertEquals("", Entries.fault(block.slab().bytes(), block.offset(), block.length(), 10));
-        assertEquals(Optional.empty(), submissions.take(Delivery.ATOMIC, 3));
+        assertEquals(Optional.empty(), submissions.take(Delivery.ATOMIC, 3, Block.LIMIT_BYTES));
     }
 
     @Test
@@ -56,15 +56,20 @@ class SubmissionQueueTest {
         submit(1);
         submissions.hold();
         submit(1);
-        assertEquals(2, submissions.take(Delivery.ATOMIC, 0).orElseThrow().entries());
+        assertEquals(
+                2,
+                submissions
+                        .take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES)
+                        .orElseThrow()
+                        .entries());
         int before = wakes.get();
         submit(1);
         submit(1);
-        assertEquals(Optional.empty(), submissions.take(Delivery.ATOMIC, 0));
+        assertEquals(Optional.empty(), submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES));
         assertTrue(wakes.get() <= before + 1, "woken for nothing " + (wakes.get() - before) + " times");
 
         submissions.release();
-        Block rest = submissions.take(Delivery.ATOMIC, 0).orElseThrow();
+        Block rest = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES).orElseThrow();
         assertEquals(3, rest.entries());
         assertEquals(3, Entries.seq(rest.slab().bytes(), rest.offset()));
     }
@@ -72,9 +77,9 @@ class SubmissionQueueTest {
     @Test
     void sequence_numbers_run_on_from_block_to_block() {
         submit(1);
-        submissions.take(Delivery.ATOMIC, 0);
+        submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         submit(1);
-        Block second = submissions.take(Delivery.ATOMIC, 0).orElseThrow();
+        Block second = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES).orElseThrow();
         assertEquals(2, Entries.seq(second.slab().bytes(), second.offset()));
     }
 
@@ -89,10 +94,10 @@ class SubmissionQueueTest {
         assertEquals(Outcome.Reason.BUSY, rejected.reason());
         assertTrue(submissions.usedBytes() <= MIB);
 
-        for (Optional<Block> next = submissions.take(Delivery.ATOMIC, 0); next.isPresent(); ) {
+        for (Optional<Block> next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES); next.isPresent(); ) {
             next.get().slab().retain();
             held.add(next.get());
-            next = submissions.take(Delivery.ATOMIC, 0);
+            next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         }
         submissions.settle();
         held.forEach(block -> block.slab().release());
@@ -104,7 +109,8 @@ class SubmissionQueueTest {
         long seq = 1;
         for (int i = 0; i < 4 * MIB / 1000; i++) {
             assertFalse(submit(1000).isDone(), "at " + i);
-            Block block = submissions.take(Delivery.ATOMIC, 0).orElseThrow();
+            Block block =
+                    submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES).orElseThrow();
             block.slab().retain();
             submissions.claim(Delivery.ATOMIC, seq, block.entries());
             seq += block.entries();
@@ -120,14 +126,14 @@ class SubmissionQueueTest {
         assertSame(first, claimed[0]);
         assertSame(second, claimed[1]);
         assertEquals(null, submissions.claim(Delivery.ATOMIC, 1, 2)[0]);
-        submissions.take(Delivery.ATOMIC, 0);
+        submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         assertTrue(submissions.isIdle());
     }
 
     @Test
     void closing_tells_what_the_protocol_had_from_what_it_never_got() {
         CompletableFuture<Outcome<ByteBuffer>> sent = submit(1);
-        submissions.take(Delivery.ATOMIC, 0);
+        submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         CompletableFuture<Outcome<ByteBuffer>> kept = submit(1);
         submissions.close("over").run();
         assertInstanceOf(Outcome.Unknown.class, sent.join());
@@ -141,10 +147,10 @@ class SubmissionQueueTest {
         submit(600_000);
         submit(10);
         List<Integer> entries = new ArrayList<>();
-        for (Optional<Block> next = submissions.take(Delivery.ATOMIC, 0); next.isPresent(); ) {
+        for (Optional<Block> next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES); next.isPresent(); ) {
             assertTrue(next.get().length() <= Block.LIMIT_BYTES);
             entries.add(next.get().entries());
-            next = submissions.take(Delivery.ATOMIC, 0);
+            next = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         }
         assertEquals(List.of(1, 1, 1, 1, 1), entries);
     }
@@ -173,7 +179,7 @@ class SubmissionQueueTest {
         int[] next = new int[threads];
         int seen = 0;
         while (seen < threads * each) {
-            Optional<Block> block = submissions.take(Delivery.ATOMIC, 0);
+            Optional<Block> block = submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
             if (block.isEmpty()) {
                 Thread.onSpinWait();
                 continue;
