@@ -203,7 +203,7 @@ final class StateSender {
     void block(Block block) {
         if (!admitted && block.level() == Delivery.ATOMIC) {
             stream.append(block);
-            throttle.wrote(block.origin());
+            throttle.wrote(block.origin(), context.now());
         }
     }
 

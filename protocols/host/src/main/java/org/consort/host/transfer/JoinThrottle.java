@@ -1,7 +1,7 @@
 package org.consort.host.transfer;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Decides how fast the log may grow, so that one joiner catches up. The limit is half of the joiner's speed. It begins when the log has grown
@@ -22,8 +22,8 @@ public final class JoinThrottle {
 
     private final long leastBytesPerSecond;
 
-    /** The ordinals of the members that have written since the last call of {@link #limit}. */
-    private final Set<Integer> writers = new HashSet<>();
+    /** When each member that has written within the last second did so last, by its ordinal. */
+    private final Map<Integer, Long> writers = new HashMap<>();
 
     private long lastProcessed;
     private long lastLogBytes;
@@ -47,8 +47,8 @@ public final class JoinThrottle {
     }
 
     /** A member has written to the log. */
-    public void wrote(int ordinal) {
-        writers.add(ordinal);
+    public void wrote(int ordinal, long nowNanos) {
+        writers.put(ordinal, nowNanos);
     }
 
     /**
@@ -59,6 +59,7 @@ public final class JoinThrottle {
      * @param hasCaughtUp whether the joiner follows the log closely
      */
     public long limit(long processed, long logBytes, boolean hasCaughtUp, long nowNanos) {
+        writers.values().removeIf(wroteNanos -> nowNanos - wroteNanos >= SECOND);
         long done = processed - lastProcessed;
         excessBytes = hasCaughtUp ? 0 : Math.max(0, excessBytes + logBytes - lastLogBytes - done / 2);
         lastProcessed = processed;
@@ -84,7 +85,6 @@ public final class JoinThrottle {
         } else if (nowNanos >= releaseNanos) {
             limit = UNLIMITED;
         }
-        writers.clear();
         return limit;
     }
 }

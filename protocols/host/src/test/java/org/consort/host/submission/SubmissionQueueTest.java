@@ -51,6 +51,24 @@ class SubmissionQueueTest {
     }
 
     @Test
+    void a_limit_splits_a_block_between_entries() {
+        for (int i = 0; i < 10; i++) {
+            submit(100);
+        }
+        submissions.breakBlock(Delivery.ATOMIC);
+        int seq = 1;
+        for (int[] limitAndEntries : new int[][] {{1, 1}, {300, 3}, {10_000, 6}}) {
+            Block block =
+                    submissions.take(Delivery.ATOMIC, 0, limitAndEntries[0]).orElseThrow();
+            assertEquals(limitAndEntries[1], block.entries());
+            assertEquals("", Entries.fault(block.slab().bytes(), block.offset(), block.length(), block.entries()));
+            assertEquals(seq, Entries.seq(block.slab().bytes(), block.offset()));
+            seq += block.entries();
+        }
+        assertEquals(0, submissions.waitingEntries());
+    }
+
+    @Test
     void what_comes_while_it_is_held_waits_until_it_is_let_go() {
         submit(1);
         submit(1);

@@ -1,0 +1,135 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.consort.Group;
+import org.consort.View;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.spi.Settings;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.RandomSchedules;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SimResult;
+import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node joins over a link that is slower than the group's writes. */
+class JoinThrottleTest {
+
+    private static final long SEEDS = Long.getLong("consort.throttle", 1);
+    private static final String LOWEST = "16384";
+    private static final Schedule.Timed[] SLOW_JOINER = {
+        new Schedule.Timed(0, new Fault.Throttle("d", 200_000, 60_000)), new Schedule.Timed(100, new Fault.Join("d"))
+    };
+
+    /** A model whose state has 100 kB. Without it, the joiner would be admitted before it can fall behind. */
+    private record Padding() implements ModelFactory, Model, StateMachine {
+        @Override
+        public String name() {
+            return "padding";
+        }
+
+        @Override
+        public Class<?> type() {
+            return Padding.class;
+        }
+
+        @Override
+        public Model create(Settings settings, Group group) {
+            return this;
+        }
+
+        @Override
+        public Object api() {
+            return this;
+        }
+
+        @Override
+        public StateMachine machine(StateMachineContext context) {
+            return this;
+        }
+
+        @Override
+        public void viewChanged(View view) {}
+
+        @Override
+        public ByteBuffer apply(Entry entry) {
+            throw new AssertionError("nobody submits to this model");
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> out.write(new byte[100_000]);
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            in.readAllBytes();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ring", "quorum"})
+    void it_is_admitted_while_the_load_lasts(String protocol) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            assertTrue(isAdmittedUnderLoad(protocol, schedule(seed), LOWEST), "seed " + seed);
+        }
+    }
+
+    @Test
+    void it_is_not_if_the_group_may_not_be_slowed_down() {
+        assertFalse(isAdmittedUnderLoad("ring", schedule(1), "1000000000"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ring", "quorum"})
+    void nothing_is_lost_if_a_node_fails_while_writes_are_limited(String protocol) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            String who = RandomSchedules.name((int) ((seed - 1) % 4));
+            Fault fault = seed % 3 == 0 ? new Fault.Pause(who, 700) : new Fault.Crash(who, seed % 3 == 2, -1);
+            Schedule.Timed timed = new Schedule.Timed(500 + seed * 137 % 1_500, fault);
+            isAdmittedUnderLoad(protocol, schedule(seed).alsoFaults(List.of(timed)), LOWEST);
+        }
+    }
+
+    private static Schedule schedule(long seed) {
+        return Schedule.quiet(seed, 3)
+                .load(new Schedule.Load(5_000, 10_000, 2_000, 1))
+                .faults(SLOW_JOINER);
+    }
+
+    /** Throws if a checker finds a violation. */
+    private static boolean isAdmittedUnderLoad(String protocol, Schedule schedule, String lowestRate) {
+        ClusterSim.Plan plan = new ClusterSim.Plan(
+                List.of(protocol.equals("ring") ? new RingFactory() : new QuorumFactory()),
+                List.of(new Padding()),
+                Map.of("transfer.throttle.min.bytes", lowestRate),
+                Optional.of(left -> false),
+                false);
+        SimResult result = ClusterSim.runOnce(plan, schedule, Trace.none(), process -> {});
+        result.orThrow("JoinThrottleTest, seed " + schedule.seed());
+        List<Event> events = result.history().events();
+        List<Event.Submitted> load = result.history().all(Event.Submitted.class);
+        return events.subList(0, events.indexOf(load.get(load.size() - 1))).stream()
+                .anyMatch(event -> event instanceof Event.Installed next
+                        && next.view().member("d").isPresent());
+    }
+}
