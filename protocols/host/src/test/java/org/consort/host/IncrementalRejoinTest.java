@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Set;
 import org.consort.Group;
+import org.consort.View;
+import org.consort.host.wire.CrashReport;
+import org.consort.spi.ByteWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -153,6 +157,26 @@ class IncrementalRejoinTest {
         cluster.awaitTogether("a", "b");
         cluster.submit("a", "after the crash");
         awaitEmptyLog();
+    }
+
+    @Test
+    void members_keep_the_entries_for_a_while_after_the_node_has_reported_its_end() {
+        start(true);
+        View last = cluster.group("c").view();
+        CrashReport end = new CrashReport(cluster.group("c").self(), 1, last.line(), last.number(), Set.of(), false);
+        exclude("c");
+        cluster.submit("a", "missed");
+        cluster.network.run(500);
+
+        for (String name : List.of("a", "b")) {
+            cluster.transport(name)
+                    .reported(
+                            "orders", end.member(), end.write(new ByteWriter()).toBytes());
+        }
+        cluster.network.run(500);
+        rejoin();
+
+        assertEquals(1, count("c", "transfers.incremental.received"));
     }
 
     private void awaitEmptyLog() {
