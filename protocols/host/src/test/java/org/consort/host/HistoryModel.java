@@ -40,6 +40,7 @@ final class HistoryModel implements StateMachine {
         int written;
 
         boolean supportsHandover;
+        boolean closesStream;
 
         @Override
         public Object api() {
@@ -179,6 +180,9 @@ final class HistoryModel implements StateMachine {
                 data.writeUTF(entry);
             }
             data.flush();
+            if (node.closesStream) {
+                data.close();
+            }
         }
     }
 

@@ -179,6 +179,21 @@ class IncrementalRejoinTest {
         assertEquals(1, count("c", "transfers.incremental.received"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_model_may_close_the_stream_of_its_snapshot(boolean isIncremental) {
+        cluster.settings = cluster.settings.with("recent.log.limit.bytes", isIncremental ? "1000000" : "0");
+        start(false);
+        cluster.groups.keySet().forEach(name -> model(name).closesStream = true);
+        exclude("c");
+        cluster.submit("a", "missed");
+
+        rejoin();
+
+        assertEquals(List.of("before", "missed"), cluster.history("c").entries);
+        assertEquals(isIncremental ? 1 : 0, count("c", "transfers.incremental.received"));
+    }
+
     private void awaitEmptyLog() {
         cluster.network.run(3_000);
         assertEquals(0, count("a", "recent.log.bytes"));

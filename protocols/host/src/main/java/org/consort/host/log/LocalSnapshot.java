@@ -86,7 +86,7 @@ public final class LocalSnapshot {
         transfer.execute(() -> {
             Spool into = new Spool(directory, MEMORY_BYTES / names.size());
             try (snapshot) {
-                snapshot.writeTo(into);
+                snapshot.writeTo(into.output());
                 spools.put(name, into);
             } catch (IOException | RuntimeException | Error e) {
                 ChunkSender.discard(into);

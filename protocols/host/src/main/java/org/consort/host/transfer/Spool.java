@@ -128,6 +128,21 @@ public final class Spool extends OutputStream {
         return java.util.Arrays.copyOfRange(from, offset, offset + length);
     }
 
+    /** This spool as a stream for a model. Closing that stream does not discard what was written. */
+    public OutputStream output() {
+        return new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                Spool.this.write(value);
+            }
+
+            @Override
+            public void write(byte[] source, int offset, int length) throws IOException {
+                Spool.this.write(source, offset, length);
+            }
+        };
+    }
+
     /** Everything from the beginning on, read as a stream. */
     public InputStream open() {
         return new InputStream() {

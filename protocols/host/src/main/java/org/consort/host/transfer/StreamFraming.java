@@ -49,6 +49,7 @@ public final class StreamFraming {
         private final OutputStream out;
         private final byte[] piece = new byte[PIECE_BYTES];
         private int used;
+        private boolean closed;
 
         Writing(OutputStream out) {
             this.out = out;
@@ -99,8 +100,12 @@ public final class StreamFraming {
 
         @Override
         public void close() throws IOException {
-            flushPiece();
-            out.write(int32(0));
+            // A model may have closed its part already.
+            if (!closed) {
+                closed = true;
+                flushPiece();
+                out.write(int32(0));
+            }
         }
     }
 

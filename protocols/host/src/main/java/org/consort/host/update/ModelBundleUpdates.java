@@ -184,7 +184,7 @@ public final class ModelBundleUpdates {
 
     private static Optional<String> write(Snapshot snapshot, Update update) {
         try (snapshot) {
-            snapshot.writeTo(update.state);
+            snapshot.writeTo(update.state.output());
             return Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("CONSORT-H603 model={} its state can't be saved", update.slot.name(), e);
