@@ -3,9 +3,14 @@ package org.consort.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.Message;
+import org.consort.Receipt;
 import org.consort.View;
 import org.consort.host.wire.CrashReport;
 import org.consort.spi.ByteWriter;
@@ -179,6 +184,59 @@ class IncrementalRejoinTest {
         assertEquals(1, count("c", "transfers.incremental.received"));
     }
 
+    @Test
+    void a_listener_gets_no_message_twice_if_the_sponsor_of_a_whole_state_dies() {
+        cluster.settings = cluster.settings.with("recent.log.limit.bytes", "0");
+        cluster.startAll("a");
+        cluster.settings = cluster.settings.with("recent.log.limit.bytes", "1000000");
+        List.of("b", "c", "d").forEach(cluster::start);
+        cluster.awaitTogether("a", "b", "c", "d");
+        List<Receipt> heard = listen("c");
+        isolate("c");
+        cluster.awaitTogether("a", "b", "d");
+        cluster.submit("a", "missed");
+        cluster.network.heal();
+        cluster.network.cutBoth("at-c", "at-b");
+        cluster.network.cutBoth("at-c", "at-d");
+        cluster.network.await("c has the whole state", () -> isWaitingForLinks("c"));
+        Receipt message = send("a", 1);
+        cluster.network.await("the message", () -> heard.contains(message));
+
+        cluster.kill("a");
+        cluster.network.heal();
+        cluster.awaitTogether("b", "c", "d");
+
+        assertEquals(List.of(message), heard);
+    }
+
+    @Test
+    void a_node_applies_the_missed_entries_no_faster_than_its_listeners_take_them() {
+        cluster.settings = cluster.settings.with("callback.limit.bytes", "65536");
+        start(true);
+        List<Receipt> heard = listen("c");
+        exclude("c");
+        List<Receipt> missed = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            missed.add(send("a", 10_000));
+        }
+        cluster.network.hold("c/consort-orders-callbacks");
+
+        cluster.network.heal();
+        cluster.network.run(10_000);
+
+        assertTrue(count("c", "callbacks.bytes") < 2 * 65_536, count("c", "callbacks.bytes") + " bytes");
+        assertTrue(cluster.group("c").stateDetail().contains("callbacks"), cluster.standing());
+        long beforeNanos = cluster.network.nowNanos();
+        missed.add(send("a", 1));
+        assertTrue(cluster.network.nowNanos() - beforeNanos < 10 * TestNetwork.MILLI, "the group waits for c");
+
+        cluster.network.letGo("c/consort-orders-callbacks");
+        cluster.awaitTogether("a", "b", "c");
+        cluster.network.run(100);
+        assertEquals(missed, heard);
+        assertEquals(1, count("c", "transfers.incremental.received"));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_model_may_close_the_stream_of_its_snapshot(boolean isIncremental) {
@@ -192,6 +250,27 @@ class IncrementalRejoinTest {
 
         assertEquals(List.of("before", "missed"), cluster.history("c").entries);
         assertEquals(isIncremental ? 1 : 0, count("c", "transfers.incremental.received"));
+    }
+
+    private List<Receipt> listen(String name) {
+        List<Receipt> heard = new ArrayList<>();
+        cluster.group(name).listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                heard.add(message.receipt());
+            }
+        });
+        return heard;
+    }
+
+    private Receipt send(String name, int bytes) {
+        var receipt = cluster.group(name).submit(ByteBuffer.allocate(bytes));
+        cluster.network.await("a receipt", receipt::isDone);
+        return receipt.join();
+    }
+
+    private boolean isWaitingForLinks(String name) {
+        return cluster.group(name).stateDetail().contains("waiting for links");
     }
 
     private void awaitEmptyLog() {

@@ -22,6 +22,7 @@ import org.consort.host.models.MemberModels;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.runtime.Callbacks;
 import org.consort.host.state.GroupState;
 import org.consort.host.transfer.Chunk;
 import org.consort.host.transfer.ChunkReceiver;
@@ -66,6 +67,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private final Peers peers;
     private final FrameSender sender;
     private final Joiner joiner;
+    private final Callbacks callbacks;
     private final long silenceLimitNanos;
     private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
     private @Nullable ChunkReceiver stream;
@@ -82,6 +84,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
 
     private boolean closed;
     private boolean saidReady;
+    private boolean isWakeUpQueued;
     private long readySinceNanos = Long.MAX_VALUE;
 
     StateReceiver(
@@ -98,6 +101,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         this.peers = peers;
         this.sender = sender;
         this.joiner = joiner;
+        this.callbacks = context.executors().callbacks();
         this.sponsor = sponsor;
         this.heardNanos = context.now();
         this.progressNanos = heardNanos;
@@ -253,6 +257,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             failed(refusal.get());
             return;
         }
+        if (!isIncremental) {
+            // Listeners get the entries after this state. Continuing from the old state would repeat them.
+            state.retained().requireFullTransfer();
+        }
         head = Optional.of(restored);
         follow();
         tick(context.now());
@@ -276,12 +284,32 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
         int at = 0;
         Optional<ChunkReceiver.Record> next = from.next(at);
-        while (next.isPresent() && !closed) {
+        while (next.isPresent() && !closed && !waitsForCallbacks()) {
             at += LogTail.HEADER + next.get().body().remaining();
             apply(next.get());
             next = closed ? Optional.empty() : from.next(at);
         }
         from.consumed(at);
+        if (next.isPresent() && !closed && !isWakeUpQueued) {
+            isWakeUpQueued = true;
+            callbacks.execute(() -> context.execute(this::callbacksDone));
+        }
+    }
+
+    /**
+     * A joiner applies the log no faster than its callbacks run. They would otherwise fill the memory, and stop the whole group once this
+     * node is a member. But the group does not wait for a joiner that it may have admitted already.
+     */
+    private boolean waitsForCallbacks() {
+        return !saidReady && callbacks.lag();
+    }
+
+    private void callbacksDone() {
+        isWakeUpQueued = false;
+        follow();
+        if (!closed && stream != null) {
+            stream.credit();
+        }
     }
 
     private void apply(ChunkReceiver.Record record) {
@@ -333,10 +361,13 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     void tick(long nowNanos) {
+        if (isWakeUpQueued) {
+            follow();
+        }
         ChunkReceiver from = stream;
         Peer peer = peers.find(sponsor);
         boolean gone = peer == null || peer.isGone() || nowNanos - heardNanos > silenceLimitNanos;
-        if (gone) {
+        if (gone && !closed) {
             failed(sponsor + ", this node's sponsor, is gone or silent");
         }
         if (closed) {
@@ -349,10 +380,14 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             // If the sponsor gave up before the transfer began, it answers this with ENDED.
             credit(Credit.NONE);
         }
-        // This node's own state has a view with its earlier incarnation, until the missed entries are applied.
-        if (head.isPresent()
+        if (head.isPresent() && !saidReady && !callbacks.caughtUp()) {
+            progressNanos = nowNanos;
+            callbacks.warnIfBlocked(nowNanos);
+            context.explain("catching up with the group: waiting for the application's callbacks on this node");
+        } else if (head.isPresent()
                 && from != null
                 && state.view().member(context.self().name()).isEmpty()) {
+            // This node's own state has a view with its earlier incarnation, until the missed entries are applied.
             approach(from, nowNanos);
         }
         checkProgress(nowNanos);
