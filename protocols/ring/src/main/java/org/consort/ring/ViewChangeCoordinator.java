@@ -85,8 +85,7 @@ final class ViewChangeCoordinator {
 
     /** Rank of the member that should coordinate: the oldest one that stays in the ring. It is -1 if all members of the ring are gone. */
     int candidate() {
-        BitSet passedOver = status.gone(ring.view());
-        passedOver.or(bypass.choose(passedOver));
+        BitSet passedOver = withBypassed(status.gone(ring.view()));
         passedOver.or(ring.bypassed());
         int oldestInRing = passedOver.nextClearBit(0);
         return oldestInRing < ring.size() ? oldestInRing : -1;
@@ -101,8 +100,7 @@ final class ViewChangeCoordinator {
 
     /** True if the member that started this ballot is not expected to finish it. */
     boolean isAbandoned(Ballot other) {
-        BitSet absent = status.gone(ring.view());
-        absent.or(bypass.choose(absent));
+        BitSet absent = withBypassed(status.gone(ring.view()));
         for (int rank = absent.nextSetBit(0); rank >= 0; rank = absent.nextSetBit(rank + 1)) {
             if (ring.ordinal(rank) == other.coordinator()) {
                 return true;
@@ -427,16 +425,22 @@ final class ViewChangeCoordinator {
 
     /** The members that the next ring does without: they are excluded or bypassed. */
     private BitSet unawaited(long nowNanos) {
-        BitSet ranks = gone(nowNanos);
-        ranks.or(bypass.choose(ranks));
+        return withBypassed(excluded(nowNanos));
+    }
+
+    /** These members, and those that a ring without them would bypass. */
+    private BitSet withBypassed(BitSet gone) {
+        BitSet ranks = bypass.choose(gone);
+        ranks.or(gone);
         return ranks;
     }
 
     private BitSet bypassed(long nowNanos) {
-        return bypass.choose(gone(nowNanos));
+        return bypass.choose(excluded(nowNanos));
     }
 
-    private BitSet gone(long nowNanos) {
+    /** The members that are gone, or have to go because of a broken link. */
+    private BitSet excluded(long nowNanos) {
         BitSet ranks = new BitSet();
         for (int rank = 0; rank < ring.size(); rank++) {
             ranks.set(rank, status.mustGo(ring.view(), ring.id(rank), nowNanos));
