@@ -52,7 +52,16 @@ final class MemberStatus {
 
     private record Joiner(Member member, long askedNanos) {}
 
-    private record Complaint(long sinceNanos, long lastNanos) {}
+    private record Complaint(long sinceNanos, long lastNanos) {
+        boolean isFresh(long nowNanos) {
+            return nowNanos - lastNanos < FRESH_NANOS;
+        }
+
+        /** Whether it has lasted for so long that one of the two members is excluded. */
+        boolean isDue(long nowNanos) {
+            return isFresh(nowNanos) && lastNanos - sinceNanos >= TIMEOUT_NANOS;
+        }
+    }
 
     /** Too few members can be reached. */
     void stalls() {
@@ -116,7 +125,7 @@ final class MemberStatus {
 
     void complain(Pair pair, long nowNanos) {
         Complaint old = complaints.get(pair);
-        long since = old != null && nowNanos - old.lastNanos < FRESH_NANOS ? old.sinceNanos : nowNanos;
+        long since = old != null && old.isFresh(nowNanos) ? old.sinceNanos : nowNanos;
         complaints.put(pair, new Complaint(since, nowNanos));
     }
 
@@ -187,7 +196,7 @@ final class MemberStatus {
         List<BrokenLinks.Pair> broken = new ArrayList<>();
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
-            if (isDue(entry.getValue(), nowNanos)
+            if (entry.getValue().isDue(nowNanos)
                     && pair.isOf(view)
                     && !isGone(pair.deaf())
                     && !isGone(pair.unheard())) {
@@ -228,8 +237,8 @@ final class MemberStatus {
     boolean isUndecided(View view, BitSet ranks, long nowNanos) {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
-            if (nowNanos - entry.getValue().lastNanos < FRESH_NANOS
-                    && !isDue(entry.getValue(), nowNanos)
+            if (entry.getValue().isFresh(nowNanos)
+                    && !entry.getValue().isDue(nowNanos)
                     && pair.isOf(view)
                     && ranks.get(view.rankOf(pair.deaf()))
                     && ranks.get(view.rankOf(pair.unheard()))) {
@@ -243,7 +252,7 @@ final class MemberStatus {
     boolean isDisputed(MemberId id, long nowNanos) {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
-            if (nowNanos - entry.getValue().lastNanos < FRESH_NANOS
+            if (entry.getValue().isFresh(nowNanos)
                     && (pair.deaf().equals(id) || pair.unheard().equals(id))) {
                 return true;
             }
@@ -256,7 +265,7 @@ final class MemberStatus {
         List<String> pairs = new ArrayList<>();
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
-            if (isDue(entry.getValue(), nowNanos) && pair.isOf(view)) {
+            if (entry.getValue().isDue(nowNanos) && pair.isOf(view)) {
                 pairs.add(pair.deaf().name() + " cannot hear " + pair.unheard().name());
             }
         }
@@ -282,7 +291,7 @@ final class MemberStatus {
             all.add(new Pair(self, id));
         }
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
-            if (nowNanos - entry.getValue().lastNanos < FRESH_NANOS) {
+            if (entry.getValue().isFresh(nowNanos)) {
                 all.add(entry.getKey());
             }
         }
@@ -315,10 +324,5 @@ final class MemberStatus {
     /** True while a complaint may become due. */
     boolean hasComplaints() {
         return !complaints.isEmpty();
-    }
-
-    private static boolean isDue(Complaint complaint, long nowNanos) {
-        return complaint.lastNanos - complaint.sinceNanos >= TIMEOUT_NANOS
-                && nowNanos - complaint.lastNanos < FRESH_NANOS;
     }
 }
