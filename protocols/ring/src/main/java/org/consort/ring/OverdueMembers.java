@@ -4,8 +4,8 @@ import java.util.BitSet;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * Complains of bypassed members that don't return, although they may be alive and are within the limit of the backlog. Nothing else would
- * exclude them, so their own clients, joins and leaves would wait forever.
+ * Complains of bypassed members that don't return, although they may be alive: they never entered the view, are late too often, or have
+ * missed more than the backlog holds. Nothing else would exclude them, so their own clients, joins and leaves would wait forever.
  */
 final class OverdueMembers {
 
@@ -13,23 +13,32 @@ final class OverdueMembers {
     private static final int UNSTEADY_TIMEOUTS = 30;
 
     private final RingTopology ring;
+    private final Backlog backlog;
+    private final BacklogLimit limit;
     private final ResponseMonitor monitor;
     private final ProtocolContext context;
 
     /** The members that are not known to have entered the view. */
     private final BitSet unseen = new BitSet();
 
+    /** The bypassed members that are not known to have entered this ring. */
+    private final BitSet inEarlierRing;
+
     /** By rank: for how long nothing but its delays has kept the member out of this ring. */
     private final long[] unsteadyNanos;
 
     private long bypassingNanos;
 
-    OverdueMembers(RingTopology ring, ResponseMonitor monitor, ProtocolContext context) {
-        this.ring = ring;
+    OverdueMembers(ViewLog log, BacklogLimit limit, ResponseMonitor monitor, ProtocolContext context) {
+        this.ring = log.ring();
+        this.backlog = log.backlog();
+        this.limit = limit;
         this.monitor = monitor;
         this.context = context;
         unsteadyNanos = new long[ring.size()];
         unseen.set(0, ring.size());
+        inEarlierRing = ring.bypassed();
+        inEarlierRing.clear(ring.self());
     }
 
     /**
@@ -46,9 +55,19 @@ final class OverdueMembers {
         }
     }
 
-    /** A frame of this ring or an earlier one has arrived. */
+    /** A frame of this ring or an earlier one has arrived. This also counts before a bypass: the member may be bypassed in the next ring. */
     void heard(int rank) {
         unseen.clear(rank);
+    }
+
+    /** A bypassed member has sent a probe in this ring. */
+    void enteredRing(int rank) {
+        inEarlierRing.clear(rank);
+    }
+
+    /** True if all bypassed members have entered this ring. */
+    boolean allEnteredRing() {
+        return inEarlierRing.isEmpty();
     }
 
     /** Called in each period of the monitor. */
@@ -63,6 +82,18 @@ final class OverdueMembers {
                 context.complain(
                         ring.id(rank),
                         "the ring bypasses it, and it is too often late to return; check its load, or raise response.timeout.ms");
+            }
+        }
+        if (limit.isExhausted()) {
+            complainOfLaggards();
+        }
+    }
+
+    private void complainOfLaggards() {
+        for (int rank = 0; rank < ring.size(); rank++) {
+            boolean lags = inEarlierRing.get(rank) || 2 * backlog.lagBytes(rank) >= limit.bytes();
+            if (ring.isBypassed(rank) && lags) {
+                context.complain(ring.id(rank), "the ring bypasses it, and it has missed more than ring.backlog.bytes");
             }
         }
     }

@@ -40,9 +40,6 @@ final class RingView {
     private final CatchUp catchUp;
     private final OverdueMembers overdue;
 
-    /** The bypassed members that are not known to have entered this ring. */
-    private final BitSet absent;
-
     /** What this ring counts toward the limit of the backlogs, after it has ended. */
     private long keptBytes;
 
@@ -77,9 +74,7 @@ final class RingView {
         monitor = new ResponseMonitor(log, status, context);
         bypass = new BypassPolicy(topology, shared.settings(), status);
         catchUp = new CatchUp(log, acceptor, monitor, context);
-        overdue = new OverdueMembers(topology, monitor, context);
-        absent = topology.bypassed();
-        absent.clear(topology.self());
+        overdue = new OverdueMembers(log, shared.limit(), monitor, context);
         coordinator = new ViewChangeCoordinator(
                 acceptor,
                 topology,
@@ -131,7 +126,7 @@ final class RingView {
 
     /** True if all members are known to have entered this ring: they have covered a number, or sent a probe. */
     boolean everybodyEntered() {
-        return log.everywhere() > 0 && absent.isEmpty();
+        return log.everywhere() > 0 && overdue.allEnteredRing();
     }
 
     /** True if this member can take one more block of its own. */
@@ -371,22 +366,8 @@ final class RingView {
         if (topology.isSelfBypassed()) {
             catchUp.tick(nowNanos);
         } else if (topology.hasBypassed()) {
-            overdue.tick(bypass);
             shared.limit().tick(nowNanos);
-            if (shared.limit().isExhausted()) {
-                complainOfLaggards();
-            }
-        }
-    }
-
-    private void complainOfLaggards() {
-        for (int rank = 0; rank < topology.size(); rank++) {
-            boolean lags = absent.get(rank)
-                    || 2 * backlog.lagBytes(rank) >= shared.limit().bytes();
-            if (topology.isBypassed(rank) && lags) {
-                context.complain(
-                        topology.id(rank), "the ring bypasses it, and it has missed more than ring.backlog.bytes");
-            }
+            overdue.tick(bypass);
         }
     }
 
@@ -395,7 +376,7 @@ final class RingView {
         int rank = frame.from();
         monitor.probed(rank, probe, nowNanos);
         if (topology.isBypassed(rank)) {
-            absent.clear(rank);
+            overdue.enteredRing(rank);
             backlog.confirm(rank, probe.delivered());
             // Its lag is known best at this moment.
             bypass.update(monitor, backlog, nowNanos);
