@@ -16,17 +16,9 @@ class KeptProposalTest {
     private final SentFrames sent = new SentFrames();
     private final RingTopology ring =
             RingTopology.of(view, view.members().get(0).id(), RingSettings.ALL);
-    private final ViewChangeSender sender = new ViewChangeSender(ring, sent);
     private final MemberStatus status = new MemberStatus();
-    private final ViewChangeAcceptor acceptor = new ViewChangeAcceptor(sent.log(ring), sender, status);
-    private final ViewChangeCoordinator coordinator = new ViewChangeCoordinator(
-            acceptor,
-            ring,
-            status,
-            sender,
-            sent,
-            new BypassPolicy(ring, new RingSettings(RingSettings.ALL, 1 << 20, 1 << 26), status),
-            RingSettings.ALL);
+    private final ViewChangeAcceptor acceptor = sent.acceptor(ring, status);
+    private final ViewChangeCoordinator coordinator = sent.coordinator(acceptor, ring, status, RingSettings.ALL);
 
     @Test
     void of_several_accepted_proposals_that_of_the_highest_ballot_is_kept() {

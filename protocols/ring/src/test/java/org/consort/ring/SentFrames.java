@@ -22,6 +22,19 @@ class SentFrames implements ProtocolContext {
         return new ViewLog(ring, 2, new BacklogLimit(new RingSettings(RingSettings.ALL, 1 << 20, 0)), this);
     }
 
+    /** An acceptor with an empty log that acts through this context. */
+    ViewChangeAcceptor acceptor(RingTopology ring, MemberStatus status) {
+        return new ViewChangeAcceptor(log(ring), new ViewChangeSender(ring, this), status);
+    }
+
+    /** A coordinator that acts through this context. */
+    ViewChangeCoordinator coordinator(
+            ViewChangeAcceptor acceptor, RingTopology ring, MemberStatus status, int resilience) {
+        BypassPolicy bypass = new BypassPolicy(ring, new RingSettings(resilience, 1 << 20, 1 << 26), status);
+        return new ViewChangeCoordinator(
+                acceptor, ring, status, new ViewChangeSender(ring, this), this, bypass, resilience);
+    }
+
     @Override
     public Channel.Offer send(MemberId to, Frame frame) {
         kinds.add((int) bytesOf(frame)[0]);

@@ -25,16 +25,8 @@ class ViewChangeCoordinatorTest {
     private final SentFrames sent = new SentFrames();
     private final RingTopology ring = RingTopology.of(VIEW, id(0), 4);
     private final MemberStatus status = new MemberStatus();
-    private final ViewChangeSender sender = new ViewChangeSender(ring, sent);
-    private final ViewChangeAcceptor acceptor = new ViewChangeAcceptor(sent.log(ring), sender, status);
-    private final ViewChangeCoordinator coordinator = new ViewChangeCoordinator(
-            acceptor,
-            ring,
-            status,
-            sender,
-            sent,
-            new BypassPolicy(ring, new RingSettings(4, 1 << 20, 1 << 26), status),
-            4);
+    private final ViewChangeAcceptor acceptor = sent.acceptor(ring, status);
+    private final ViewChangeCoordinator coordinator = sent.coordinator(acceptor, ring, status, 4);
 
     @Test
     void a_majority_that_answers_and_accepts_stays_on_the_line() {
@@ -65,15 +57,8 @@ class ViewChangeCoordinatorTest {
     void a_leaving_member_that_dies_after_its_report_was_used_takes_its_blocks_along() {
         View view = new View(7, 1, 1, View.Policy.MAJORITY, List.of(), 2, MEMBERS.subList(0, 2));
         RingTopology two = RingTopology.of(view, id(0), 1);
-        ViewChangeAcceptor one = new ViewChangeAcceptor(sent.log(two), new ViewChangeSender(two, sent), status);
-        ViewChangeCoordinator leads = new ViewChangeCoordinator(
-                one,
-                two,
-                status,
-                new ViewChangeSender(two, sent),
-                sent,
-                new BypassPolicy(two, new RingSettings(1, 1 << 20, 1 << 26), status),
-                1);
+        ViewChangeAcceptor one = sent.acceptor(two, status);
+        ViewChangeCoordinator leads = sent.coordinator(one, two, status, 1);
         status.leaves(id(1));
         leads.begin(Ballot.NONE, 0);
         leads.report(1, FIRST, holding(1, 3), 1);
@@ -90,15 +75,8 @@ class ViewChangeCoordinatorTest {
     void members_that_answer_but_are_suspected_do_not_help_to_form_a_view_without_them() {
         View view = new View(7, 1, 1, View.Policy.MAJORITY, List.of(), 4, MEMBERS.subList(0, 4));
         RingTopology four = RingTopology.of(view, id(0), 3);
-        ViewChangeAcceptor one = new ViewChangeAcceptor(sent.log(four), new ViewChangeSender(four, sent), status);
-        ViewChangeCoordinator leads = new ViewChangeCoordinator(
-                one,
-                four,
-                status,
-                new ViewChangeSender(four, sent),
-                sent,
-                new BypassPolicy(four, new RingSettings(3, 1 << 20, 1 << 26), status),
-                3);
+        ViewChangeAcceptor one = sent.acceptor(four, status);
+        ViewChangeCoordinator leads = sent.coordinator(one, four, status, 3);
         FlushReport nothing =
                 new FlushReport(1, List.of(), new long[4], new long[4], new BitSet(), Ballot.NONE, Optional.empty());
         status.suspect(id(2), true);
