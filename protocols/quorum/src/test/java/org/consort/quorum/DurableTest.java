@@ -160,9 +160,13 @@ class DurableTest {
     }
 
     private static Frame append(long term) {
+        return appendAfter(0, 0, term);
+    }
+
+    private static Frame appendAfter(long previous, long previousTerm, long term) {
         Frame append = frame(MessageKind.APPEND, term);
-        append.putLong(0)
-                .putLong(0)
+        append.putLong(previous)
+                .putLong(previousTerm)
                 .putLong(0)
                 .putLong(0)
                 .putLong(1)
@@ -203,17 +207,7 @@ class DurableTest {
         assertTrue(host.hasSent(MessageKind.APPENDED));
         host.sent.clear();
 
-        Frame next = frame(MessageKind.APPEND, 3);
-        next.putLong(1)
-                .putLong(3)
-                .putLong(0)
-                .putLong(0)
-                .putLong(1)
-                .putByte(0)
-                .putLong(0)
-                .putLong(0)
-                .putInt(1);
-        takes(A, next.putByte(MessageKind.ENTRY_NOTHING).putLong(3));
+        takes(A, appendAfter(1, 3, 3));
         end();
         assertFalse(host.hasSent(MessageKind.APPENDED), "§3.5, §3.8: entries are on disk before the answer");
         stored();
