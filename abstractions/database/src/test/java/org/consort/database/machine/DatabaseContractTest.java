@@ -16,10 +16,10 @@ import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.spi.model.ModelFactory;
-import org.consort.testkit.abstraction.AbstractionContract;
+import org.consort.testkit.abstraction.HandoverContract;
 import org.consort.testkit.sim.SeededRandom;
 
-class DatabaseContractTest extends AbstractionContract {
+class DatabaseContractTest extends HandoverContract {
 
     @Override
     protected ModelFactory factory() {

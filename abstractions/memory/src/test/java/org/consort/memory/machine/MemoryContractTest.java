@@ -15,10 +15,10 @@ import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.PrimitiveType;
 import org.consort.spi.memory.WrittenRange;
 import org.consort.spi.model.ModelFactory;
-import org.consort.testkit.abstraction.AbstractionContract;
+import org.consort.testkit.abstraction.HandoverContract;
 import org.consort.testkit.sim.SeededRandom;
 
-class MemoryContractTest extends AbstractionContract {
+class MemoryContractTest extends HandoverContract {
 
     private static final long LIMIT = 1 << 20;
 

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 /**
  * The contract test suite for a model. Extend it, return the factory, and generate payloads. It tests that the state machine is
  * deterministic, that snapshots can be restored, that invalid snapshots are handled safely, and that the model keeps working when its
- * member rejoins.
+ * member rejoins. If the model supports handover, extend {@link HandoverContract} instead.
  */
 public abstract class AbstractionContract {
 
-    private static final int ENTRIES = 120;
+    static final int ENTRIES = 120;
     private static final int FIRST_INDEX = 2;
 
     /** Returns the factory of the model under test. */
@@ -109,47 +109,11 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void a_state_that_is_taken_over_equals_one_that_is_restored() {
-        assumeTrue(model().machine().supportsHandover(), "this model does not support handover");
-        for (int at = 0; at <= ENTRIES; at += 17) {
-            TestedModel model = fed(19, at);
-            byte[] state = model.state();
-
-            model.handOver();
-
-            assertArrayEquals(state, model.state(), "after a handover at entry " + at);
-            assertArrayEquals(fed(19, ENTRIES).state(), feed(model, log(19), at).state(), "from entry " + at);
-        }
-    }
-
-    @Test
-    protected void a_snapshot_for_a_handover_can_be_written_after_its_machine_has_stopped() {
-        TestedModel model = fed(20, ENTRIES);
-        assumeTrue(model.machine().supportsHandover(), "this model does not support handover");
-        byte[] state = model.state();
-        Snapshot snapshot = model.machine().snapshot();
-
-        model.end().settle();
-        model.begin().end();
-
-        assertArrayEquals(state, TestedModel.write(snapshot));
-    }
-
-    @Test
-    protected void listeners_miss_nothing_across_a_handover() {
-        List<String> heard = new ArrayList<>();
-        List<String> expected = new ArrayList<>();
-        TestedModel model = new TestedModel(factory(), settings());
-        TestedModel uninterrupted = new TestedModel(factory(), settings());
-        assumeTrue(register(model.api(), heard::add), "users of this model register nothing");
-        assumeTrue(model.begin().machine().supportsHandover(), "this model does not support handover");
-        register(uninterrupted.api(), expected::add);
-        feed(uninterrupted.begin(), log(21), 0);
-
-        feed(model, log(21).subList(0, 50), 0).handOver();
-        feed(model, log(21), 50);
-
-        assertEquals(expected, heard);
+    protected void handover_is_tested_if_it_is_supported() {
+        assertEquals(
+                model().machine().supportsHandover(),
+                this instanceof HandoverContract,
+                "extend HandoverContract if, and only if, the model supports handover");
     }
 
     @Test
@@ -320,12 +284,12 @@ public abstract class AbstractionContract {
         return new TestedModel(factory(), settings()).begin();
     }
 
-    private TestedModel fed(long seed, int entries) {
+    final TestedModel fed(long seed, int entries) {
         return feed(model(), log(seed).subList(0, entries), 0);
     }
 
     /** Applies the entries of a log from this one on, and runs everything that they cause. */
-    private static TestedModel feed(TestedModel model, List<ByteBuffer> log, int from) {
+    static TestedModel feed(TestedModel model, List<ByteBuffer> log, int from) {
         model.machine().viewChanged(TestedModel.VIEW);
         for (int i = from; i < log.size(); i++) {
             model.apply(FIRST_INDEX + i, i % 2, log.get(i).duplicate());
@@ -339,7 +303,7 @@ public abstract class AbstractionContract {
         return model;
     }
 
-    private List<ByteBuffer> log(long seed) {
+    final List<ByteBuffer> log(long seed) {
         SeededRandom random = new SeededRandom(seed);
         List<ByteBuffer> log = new ArrayList<>();
         for (int i = 0; i < ENTRIES; i++) {
