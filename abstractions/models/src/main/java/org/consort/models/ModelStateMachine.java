@@ -74,12 +74,12 @@ public abstract class ModelStateMachine<S> implements StateMachine {
 
     @Override
     public final void restore(InputStream in) throws IOException {
-        restored.set(read(in));
+        continueWith(read(in));
     }
 
-    @Override
-    public final void takeOver(Snapshot snapshot) {
-        restored.set(stateOf(snapshot));
+    /** Replaces the state before the next event. A subclass that supports handover calls this from {@link #takeOver}. */
+    protected final void continueWith(S state) {
+        restored.set(state);
     }
 
     /**
@@ -101,11 +101,6 @@ public abstract class ModelStateMachine<S> implements StateMachine {
 
     /** Reads a snapshot, on another thread than the group's. It must not change the present state. */
     protected abstract S read(InputStream in) throws IOException;
-
-    /** The state behind a result of {@link #capture}. A subclass overrides it if it {@linkplain #supportsHandover supports handover}. */
-    protected S stateOf(Snapshot snapshot) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support handover");
-    }
 
     /**
      * Starts to serve. Called on the group's thread before the first event, and again after each {@link #restore}.

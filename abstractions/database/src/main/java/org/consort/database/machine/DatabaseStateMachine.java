@@ -381,8 +381,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     @Override
-    protected DatabaseState stateOf(Snapshot snapshot) {
-        return ((StateSnapshot) snapshot).source();
+    public void takeOver(Snapshot snapshot) {
+        continueWith(((StateSnapshot) snapshot).source());
     }
 
     @Override

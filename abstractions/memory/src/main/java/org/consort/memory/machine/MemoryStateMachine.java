@@ -267,8 +267,8 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     }
 
     @Override
-    protected MemoryState stateOf(Snapshot snapshot) {
-        return ((StateSnapshot) snapshot).source();
+    public void takeOver(Snapshot snapshot) {
+        continueWith(((StateSnapshot) snapshot).source());
     }
 
     @Override
