@@ -62,6 +62,19 @@ class TransportBundleUpdateTest {
         assertEquals(Group.State.ACTIVE, cluster.group("b").state());
     }
 
+    @Test
+    void a_group_that_waits_for_an_update_names_the_member_and_does_not_blame_the_protocol() {
+        cluster.startAll("a", "b", "c");
+        assertTrue(take("a"));
+
+        var unused = cluster.history("b").add("waits");
+        cluster.network.run(6_000);
+
+        String detail = cluster.group("b").stateDetail();
+        assertEquals(Group.State.BLOCKED, cluster.group("b").state());
+        assertTrue(detail.contains("waits for [a]") && !detail.contains("may have failed"), detail);
+    }
+
     private boolean areEqual() {
         List<String> log = cluster.history("a").entries;
         return cluster.history("b").entries.equals(log)

@@ -81,6 +81,14 @@ public final class OrderingWatchdog {
         if (!behind.isEmpty() || !hasStopped(nowNanos)) {
             return behind;
         }
+        List<String> pausing = peers.members().stream()
+                .filter(peer -> peer.sign != null && peer.sign.isPausing(nowNanos))
+                .map(peer -> peer.id.name())
+                .toList();
+        if (!pausing.isEmpty()) {
+            return "nothing is ordered: the group waits for " + pausing + ", which announced a pause, for example to"
+                    + " update a bundle. It continues when that pause ends, or after pause.limit.ms";
+        }
         return "nothing was ordered for " + LIMIT_NANOS / 1_000_000_000L
                 + " s although submissions are waiting, so protocol '"
                 + state.namedStack().protocol()

@@ -43,6 +43,11 @@ public final class SilenceDetector {
             return suspected;
         }
 
+        /** Whether the member is in a pause that it has announced. */
+        public boolean isPausing(long nowNanos) {
+            return nowNanos < silentUntilNanos;
+        }
+
         /** A frame has arrived from the member. For the hot path: it does no lookup. */
         public void alive() {
             heard = true;
