@@ -104,6 +104,10 @@ final class MetricCatalogue {
                     "consort_resent_blocks",
                     "protocol.resent.blocks",
                     "Blocks that this node retransmitted in the current view or leader term."),
+            counter(
+                    "consort_bypasses",
+                    "protocol.bypasses",
+                    "Number of times the ring has bypassed a silent member in the current epoch."),
             gauge("consort_callbacks_waiting", "callbacks.queued", "Application callbacks waiting to run."),
             gauge("consort_callbacks_bytes", "callbacks.bytes", "Memory used by waiting callbacks."),
             counter(
@@ -117,6 +121,10 @@ final class MetricCatalogue {
                     "storage.waiting.bytes",
                     "Bytes of the log that have not been synced to disk yet."),
             gauge("consort_storage_failing", "storage.fails", "1 if the disk is failing, 0 otherwise."),
+            counter(
+                    "consort_state_transfer_throttles",
+                    "transfer.throttles",
+                    "Number of times this node slowed down the group's writes for a joining node."),
             counter(
                     "consort_state_transfer_sent_bytes",
                     "transfer.sent.bytes",

@@ -29,6 +29,7 @@ record StatisticsSample(String name, Map<String, String> values) {
         all.put("primary", group.state() == Group.State.ACTIVE ? "1" : "0");
         all.put("leads", self.equals(all.get("protocol.leader")) ? "1" : "0");
         all.put("storage.fails", all.getOrDefault("storage.trouble", "").isEmpty() ? "0" : "1");
+        all.putIfAbsent("protocol.bypasses", "0");
         all.putIfAbsent("stack.pause.histogram", NO_PAUSES);
         StatisticsSample sample = new StatisticsSample(group.name(), all);
         if (all.containsKey("protocol.window.bytes")) {
