@@ -262,7 +262,7 @@ public final class LocalMember {
         ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos(), tickNanos);
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
         reporter = new StatusReporter(
-                context, state, storage, orderingWatchdog, merge, sponsor, crashReports, remainingCopies);
+                context, state, storage, orderingWatchdog, backpressure, merge, sponsor, crashReports, remainingCopies);
         links = new LinkEvents(context, peers, sender, epochs, joiner, sponsor, merge, transportUpdate);
         frames = new FrameDispatcher(context, peers, driver, recovery, joiner);
         dutyCycle = new DutyCycle(context, new Cycle(), tickNanos);

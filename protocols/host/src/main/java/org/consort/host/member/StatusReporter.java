@@ -10,6 +10,7 @@ import org.consort.host.context.MembershipListener;
 import org.consort.host.join.Sponsor;
 import org.consort.host.membership.CrashReports;
 import org.consort.host.merge.PartitionMerge;
+import org.consort.host.ordering.Backpressure;
 import org.consort.host.ordering.OrderingWatchdog;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.GroupState;
@@ -25,6 +26,7 @@ final class StatusReporter implements MembershipListener {
     private final GroupState state;
     private final LogStorage storage;
     private final OrderingWatchdog orderingWatchdog;
+    private final Backpressure backpressure;
     private final PartitionMerge merge;
     private final Sponsor sponsor;
     private final CrashReports crashReports;
@@ -35,6 +37,7 @@ final class StatusReporter implements MembershipListener {
             GroupState state,
             LogStorage storage,
             OrderingWatchdog orderingWatchdog,
+            Backpressure backpressure,
             PartitionMerge merge,
             Sponsor sponsor,
             CrashReports crashReports,
@@ -43,6 +46,7 @@ final class StatusReporter implements MembershipListener {
         this.state = state;
         this.storage = storage;
         this.orderingWatchdog = orderingWatchdog;
+        this.backpressure = backpressure;
         this.merge = merge;
         this.sponsor = sponsor;
         this.crashReports = crashReports;
@@ -97,7 +101,8 @@ final class StatusReporter implements MembershipListener {
         } else if (!stopped.isEmpty()) {
             context.status().state(Group.State.BLOCKED, firstOf(trouble, stopped));
         } else {
-            context.status().state(Group.State.ACTIVE, firstOf(trouble, merge.warning(), sponsor.warning()));
+            String warning = firstOf(trouble, merge.warning(), sponsor.warning(), backpressure.warning());
+            context.status().state(Group.State.ACTIVE, warning);
         }
     }
 

@@ -41,6 +41,7 @@ public final class Backpressure {
     private final long noticeNanos;
     private boolean lagging;
     private boolean limitsWrites;
+    private String warning = "";
     private long lastDone;
     private long progressNanos;
 
@@ -98,6 +99,20 @@ public final class Backpressure {
             LOG.info("group={} writes are no longer limited for a joiner", context.name());
         }
         limitsWrites = limits;
+
+        String found = pacer.limitedBy(nowNanos)
+                .map(sponsor -> "writes are slowed down until a node that joins through " + sponsor.name()
+                        + " has caught up; see transfer.throttle.min.bytes")
+                .orElse("");
+        if (!found.equals(warning)) {
+            warning = found;
+            context.statusChanged();
+        }
+    }
+
+    /** Why this member's writes are limited; empty if they are not. */
+    public String warning() {
+        return warning;
     }
 
     /** A sponsor limits this member's writes. */

@@ -1,5 +1,6 @@
 package org.consort.host.submission;
 
+import java.util.Optional;
 import org.consort.MemberId;
 import org.jspecify.annotations.Nullable;
 
@@ -12,14 +13,18 @@ public final class SubmissionPacer {
     private static final long SECOND = 1_000_000_000L;
     private static final int BLOCKS_PER_SECOND = 200;
 
-    /** A large entry exceeds the rate rather than delaying the next one for longer than this. */
-    private static final long LONGEST_WAIT_NANOS = SECOND / 10;
+    /** At first, a large entry exceeds the rate rather than delaying the next one for longer than this. */
+    private static final long FIRST_WAIT_NANOS = SECOND / 10;
+
+    /** Each such entry allows a longer wait, up to this one. A joiner would never catch up with a stream of them otherwise. */
+    private static final long LONGEST_WAIT_NANOS = SECOND;
 
     private final long leaseNanos;
     private @Nullable MemberId sponsor;
     private long bytesPerSecond;
     private long untilNanos = Long.MIN_VALUE;
     private long nextNanos = Long.MIN_VALUE;
+    private long mostWaitNanos = FIRST_WAIT_NANOS;
     private boolean isHolding;
 
     /** @param leaseNanos for how long a request is valid */
@@ -29,11 +34,19 @@ public final class SubmissionPacer {
 
     /** A sponsor asks for a positive rate, or for none with {@link Long#MAX_VALUE}. The lowest request of all sponsors applies. */
     public void limit(MemberId from, long toBytesPerSecond, long nowNanos) {
+        if (nowNanos >= untilNanos) {
+            mostWaitNanos = FIRST_WAIT_NANOS;
+        }
         if (nowNanos >= untilNanos || from.equals(sponsor) || toBytesPerSecond < bytesPerSecond) {
             sponsor = from;
             bytesPerSecond = toBytesPerSecond;
             untilNanos = toBytesPerSecond == Long.MAX_VALUE ? Long.MIN_VALUE : nowNanos + leaseNanos;
         }
+    }
+
+    /** The sponsor whose request applies; empty if none does. */
+    public Optional<MemberId> limitedBy(long nowNanos) {
+        return nowNanos < untilNanos ? Optional.ofNullable(sponsor) : Optional.empty();
     }
 
     /** How large the next block may be; 0 if it has to wait. */
@@ -49,7 +62,11 @@ public final class SubmissionPacer {
     public void submitted(int bytes, long nowNanos) {
         if (nowNanos < untilNanos) {
             long fromNanos = Math.max(nextNanos, nowNanos - SECOND / BLOCKS_PER_SECOND);
-            nextNanos = fromNanos + Math.min(LONGEST_WAIT_NANOS, bytes * SECOND / bytesPerSecond);
+            long waitNanos = bytes * SECOND / bytesPerSecond;
+            nextNanos = fromNanos + Math.min(mostWaitNanos, waitNanos);
+            if (waitNanos > mostWaitNanos) {
+                mostWaitNanos = Math.min(LONGEST_WAIT_NANOS, mostWaitNanos + mostWaitNanos / 8);
+            }
         }
     }
 

@@ -42,6 +42,20 @@ class SubmissionPacerTest {
         assertTrue(pacer.allowedBytes(100 * MILLI) > 0);
     }
 
+    @Test
+    void a_stream_of_large_entries_is_slowed_down_to_the_rate() {
+        long now = 0;
+        long waitNanos = 0;
+        for (int i = 0; i < 20; i++) {
+            pacer.limit(A, 250_000, now);
+            pacer.submitted(150_000, now);
+            assertEquals(0, pacer.allowedBytes(now));
+            waitNanos = pacer.nextDeadlineNanos() - now;
+            now += waitNanos;
+        }
+        assertEquals(600 * MILLI, waitNanos);
+    }
+
     /** The protocol may refuse blocks at that time. A deadline that stays in the past would make the thread spin. */
     @Test
     void a_deadline_is_asked_for_only_once() {
