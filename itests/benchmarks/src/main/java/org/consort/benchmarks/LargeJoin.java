@@ -19,22 +19,25 @@ import org.consort.NodeSettings;
 import org.consort.NotExecutedException;
 
 /**
- * What the others notice when a member joins that needs a large state: {@code LargeJoin region|table PROTOCOL MIB [HEAP_MIB [WRITERS]]}.
- * Two processes have it, and the second writes a little of it all the time, in each of its writer threads (one by default). Then a third one joins,
- * and is frozen for so long that it has to rejoin. Each has a heap that is half as large again as the state, unless said
- * otherwise; the heap is touched beforehand, and collected in short pauses.
+ * How long a join with a large state takes, and what the others notice: {@code LargeJoin region|table PROTOCOL MIB [HEAP_MIB [WRITERS...]]}.
+ * Two processes have the state, and the second writes a little of it all the time, in so many threads (one by default). For each number of
+ * writers, a new process joins five times. The last one is then frozen until it has to rejoin. Each has a heap that is half as large again as the state, unless said otherwise; the heap is touched
+ * beforehand, and collected in short pauses.
  */
 public final class LargeJoin {
 
     private static final int FIRST_PORT = 17_860;
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String ALL_HEAP = String.valueOf(Runtime.getRuntime().maxMemory());
-    private static final long AGAIN_NANOS = 1_000_000L;
+    private static final long MILLI = 1_000_000L;
+    private static final long AGAIN_NANOS = MILLI;
 
     /** A group that has 1 GiB of state has usually run for long enough that the JIT compiler is idle. */
     private static final long WARM_UP_NANOS = 20_000_000_000L;
 
     private static final long ALONE_NANOS = 5_000_000_000L;
+
+    private static final int JOINS = 5;
 
     /** Longer than any silence that members tolerate. */
     private static final Duration FROZEN = Duration.ofSeconds(7);
@@ -51,12 +54,16 @@ public final class LargeJoin {
         this.words = words;
     }
 
-    /** Prints what it took, and the longest that a write of the others took, without a joiner and with one. */
+    /** Prints a line for each join. */
     public static void main(String[] arguments) throws Exception {
-        LargeJoin join = new LargeJoin(List.of(arguments));
+        measure(List.of(arguments), WARM_UP_NANOS, JOINS);
+    }
+
+    static void measure(List<String> words, long warmUpNanos, int joins) throws IOException, InterruptedException {
+        LargeJoin join = new LargeJoin(words);
         try {
             join.folders.create();
-            join.run();
+            join.run(warmUpNanos, joins);
             join.errors.forEach(File::delete);
         } catch (IOException e) {
             throw new IOException(e.getMessage() + "; what the members say of it is in " + join.errors, e);
@@ -66,57 +73,64 @@ public final class LargeJoin {
         }
     }
 
-    private void run() throws IOException, InterruptedException {
+    private void run(long warmUpNanos, int joins) throws IOException, InterruptedException {
         sleeper.start();
-        start();
-        start();
-        System.out.println("filled: " + ask(0, "FILL"));
-        System.out.println("the other has it: " + ask(1, "SIZE"));
-        write();
-        Await.moment(System.nanoTime() + WARM_UP_NANOS);
-        stop("writes to warm up");
-        write();
-        Await.moment(System.nanoTime() + ALONE_NANOS);
-        stop("writes without a joiner");
-        write();
-        long begin = System.nanoTime();
-        String inGroup = start();
-        String joined = ask(2, "SIZE");
-        System.out.println("joined after " + millisSince(begin) + " ms, " + inGroup + ": " + joined);
-        stop("writes meanwhile");
-        write();
+        for (int i = 0; i < 2; i++) {
+            launch();
+            ask(i, "JOIN");
+        }
+        ask(0, "FILL");
+        System.out.println("MiB of state: " + ask(1, "SIZE"));
+        write("1");
+        Await.moment(System.nanoTime() + warmUpNanos);
+        stop();
+        for (String writers : words.size() > 4 ? words.subList(4, words.size()) : List.of("1")) {
+            write(writers);
+            Await.moment(System.nanoTime() + ALONE_NANOS);
+            System.out.println("writers=" + writers + " no joiner " + stop());
+            for (int i = 0; i < joins; i++) {
+                join(writers);
+            }
+        }
+        write("1");
         members.get(2).freeze(FROZEN);
-        begin = System.nanoTime();
-        String back = ask(2, "BACK");
-        System.out.println("taken for dead, and back after " + millisSince(begin) + " ms: " + back);
-        stop("writes meanwhile");
-        System.out.println("the first: " + ask(0, "SIZE"));
+        long begin = System.nanoTime();
+        ask(2, "BACK");
+        System.out.println("writers=1 rejoin_ms=" + millisSince(begin) + " " + stop());
     }
 
-    private void write() throws IOException {
+    /** The JVM's start is not measured: it touches the whole heap, which takes seconds. */
+    private void join(String writers) throws IOException, InterruptedException {
+        if (members.size() > 2) {
+            members.remove(2).kill();
+            ask(0, "ALONE");
+        }
+        launch();
+        write(writers);
+        String millis = ask(2, "JOIN");
+        String mebibytes = ask(2, "SIZE");
+        System.out.println("writers=" + writers + " join_ms=" + millis + " mib=" + mebibytes + " " + stop());
+    }
+
+    private void write(String writers) throws IOException {
         sleeper.longest();
-        members.get(1).tell("WRITE");
+        members.get(1).tell("WRITE " + writers);
     }
 
-    /**
-     * Next to the time that a write took, this prints how late a thread woke up that wanted to sleep for a moment only:
-     * so much was due to the machine.
-     */
-    private void stop(String what) throws IOException, InterruptedException {
-        System.out.println(what + ": " + ask(1, "STOP"));
-        System.out.printf("  the machine itself let a sleeper wait for %.1f ms at most%n", sleeper.longest() / 1e6);
+    /** Next to the longest write, this says how late a sleeping thread woke up: so much was due to the machine. */
+    private String stop() throws IOException, InterruptedException {
+        return ask(1, "STOP") + " sleeper_ms=" + sleeper.longest() / MILLI;
     }
 
     private static long millisSince(long nanos) {
-        return (System.nanoTime() - nanos) / 1_000_000;
+        return (System.nanoTime() - nanos) / MILLI;
     }
 
-    /** Starts a member, and returns how long its join took. */
-    private String start() throws IOException, InterruptedException {
+    /** Starts a node that has not joined yet. */
+    private void launch() throws IOException, InterruptedException {
         int heap = words.size() > 3 ? Integer.parseInt(words.get(3)) : Integer.parseInt(words.get(2)) * 3 / 2;
         List<String> arguments = new ArrayList<>(words.subList(0, 3));
         arguments.add(String.valueOf(members.size()));
-        arguments.add(words.size() > 4 ? words.get(4) : "1");
         File error = File.createTempFile("large-join-" + members.size() + "-", ".err");
         errors.add(error);
         members.add(ChildJvm.start(
@@ -130,7 +144,7 @@ public final class LargeJoin {
                         "-Dconsort.data=" + folders.data()),
                 arguments,
                 error));
-        return members.get(members.size() - 1).await("READY", LIMIT);
+        members.get(members.size() - 1).await("READY", LIMIT);
     }
 
     private String ask(int member, String order) throws IOException, InterruptedException {
@@ -169,52 +183,64 @@ public final class LargeJoin {
         private final MemberId first;
         private final LargeState state;
         private volatile boolean writes;
-        private final int writerCount;
         private final List<Thread> writers = new ArrayList<>();
         private final AtomicLong count = new AtomicLong();
         private final AtomicLong longestNanos = new AtomicLong();
+        private long countBefore;
 
-        private LargeMember(Group group, LargeState state, int writerCount) {
-            this.writerCount = writerCount;
+        private LargeMember(Group group, LargeState state) {
             this.group = group;
             this.first = group.self();
             this.state = state;
         }
 
-        /** Arguments: kind, protocol, mebibytes, number, writers. */
+        /** Arguments: kind, protocol, mebibytes, number. */
         public static void main(String[] arguments) throws Exception {
             PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+            BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             int number = Integer.parseInt(arguments[3]);
             Node node = Node.start(
                     NodeSettings.named("n" + number).with("tcp", "port", String.valueOf(FIRST_PORT + number)));
+            out.println("READY");
+            if (!"JOIN".equals(in.readLine())) {
+                throw new IOException("the first command must be JOIN");
+            }
+            long begin = System.nanoTime();
             Group group = node.join(GroupSettings.named("join")
                     .protocol(arguments[1])
                     .seeds("127.0.0.1:" + FIRST_PORT)
                     .with("database.limit.bytes", ALL_HEAP)
                     .with("memory.limit.bytes", ALL_HEAP));
-            long begin = System.nanoTime();
             group.joined().get();
-            out.println("READY " + millisSince(begin) + " ms without the start of the JVM and the node");
-            LargeState state = LargeState.of(arguments[0], group, Integer.parseInt(arguments[2]));
-            new LargeMember(group, state, Integer.parseInt(arguments[4])).obey(out);
+            out.println("JOIN " + millisSince(begin));
+            LargeMember member =
+                    new LargeMember(group, LargeState.of(arguments[0], group, Integer.parseInt(arguments[2])));
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                member.obey(line.split(" ", -1), out);
+            }
         }
 
-        private void obey(PrintStream out) throws IOException, InterruptedException {
-            BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-            for (String order = in.readLine(); order != null; order = in.readLine()) {
-                switch (order) {
-                    case "FILL" -> state.fill();
-                    case "WRITE" -> write();
-                    case "STOP" -> stop();
-                    case "BACK" -> Await.until(LIMIT, "another incarnation in the group", this::isBack);
-                    case "SIZE" -> {
-                        // Heap and size are part of every answer.
-                    }
-                    default -> throw new IOException("unknown command: " + order);
+        private void obey(String[] command, PrintStream out) throws IOException, InterruptedException {
+            switch (command[0]) {
+                case "FILL" -> {
+                    state.fill();
+                    out.println("FILL");
                 }
-                if (!order.equals("WRITE")) {
-                    out.println(order + " " + told());
+                case "ALONE" -> {
+                    Await.until(
+                            LIMIT,
+                            "a view without the joiner",
+                            () -> group.view().size() == 2);
+                    out.println("ALONE");
                 }
+                case "BACK" -> {
+                    Await.until(LIMIT, "another incarnation in the group", this::isBack);
+                    out.println("BACK");
+                }
+                case "WRITE" -> write(Integer.parseInt(command[1]));
+                case "STOP" -> out.println("STOP " + stop());
+                case "SIZE" -> out.println("SIZE " + state.size());
+                default -> throw new IOException("unknown command: " + command[0]);
             }
         }
 
@@ -240,9 +266,9 @@ public final class LargeJoin {
             }
         }
 
-        private void write() {
+        private void write(int writerCount) {
             writes = true;
-            count.set(0);
+            countBefore = count.get();
             longestNanos.set(0);
             while (writers.size() < writerCount) {
                 Thread writer = new Thread(this::keepWriting, "writer");
@@ -259,23 +285,13 @@ public final class LargeJoin {
             }
         }
 
-        private void stop() throws InterruptedException {
+        private String stop() throws InterruptedException {
             writes = false;
             for (Thread writer : writers) {
                 writer.join();
             }
             writers.clear();
-        }
-
-        private String told() {
-            Runtime runtime = Runtime.getRuntime();
-            return String.format(
-                    "%d MiB of state, heap %d MiB of %d at most, %d writes, the longest %.1f ms",
-                    state.size(),
-                    runtime.totalMemory() >> 20,
-                    runtime.maxMemory() >> 20,
-                    count.get(),
-                    longestNanos.get() / 1e6);
+            return "writes=" + (count.get() - countBefore) + " longest_write_ms=" + longestNanos.get() / MILLI;
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.consort.benchmarks;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LargeJoinTest {
@@ -11,6 +12,6 @@ class LargeJoinTest {
     @Test
     void a_member_gets_what_just_fits_into_its_memory_while_others_write_and_again_when_it_was_taken_for_dead()
             throws Exception {
-        LargeJoin.main(new String[] {"table", "quorum", "96", "272"});
+        LargeJoin.measure(List.of("table", "quorum", "96", "272"), 0, 1);
     }
 }
