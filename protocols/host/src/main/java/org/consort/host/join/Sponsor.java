@@ -420,7 +420,10 @@ public final class Sponsor implements MembershipListener {
         if (breaks.size() > UNANSWERED_LIMIT) {
             breaks.clear();
         }
-        if (outgoing.stream.isBroken()) {
+        if (outgoing.stream.snapshot().hasDiskFailed()) {
+            // After a break, the writer would not wait for the joiner, and so would need the disk again.
+            breaks.remove(id.name());
+        } else if (outgoing.stream.isBroken()) {
             breaks.merge(id.name(), 1, (before, one) -> Math.min(BREAKS_LIMIT, before + one));
         }
     }

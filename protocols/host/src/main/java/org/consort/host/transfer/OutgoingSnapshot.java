@@ -44,6 +44,7 @@ public final class OutgoingSnapshot extends OutputStream {
     private volatile long released;
     private volatile long spoolBegin = Long.MAX_VALUE;
     private volatile boolean discarded;
+    private volatile boolean diskFailed;
 
     /** @param grown called by the writer when more bytes can be sent */
     OutgoingSnapshot(Limits limits, LogTail.Overflow overflow, Runnable grown) {
@@ -110,7 +111,12 @@ public final class OutgoingSnapshot extends OutputStream {
                 spool = overflow.spools().get();
                 spoolBegin = written;
             }
-            spool.write(source, offset, length);
+            try {
+                spool.write(source, offset, length);
+            } catch (IOException e) {
+                diskFailed = true;
+                throw e;
+            }
         }
     }
 
@@ -123,6 +129,11 @@ public final class OutgoingSnapshot extends OutputStream {
     /** Whether nobody needs the rest. Then a write fails. Any thread. */
     public boolean isDiscarded() {
         return discarded;
+    }
+
+    /** Whether a write has failed because the spool could not be written. Any thread. */
+    public boolean hasDiskFailed() {
+        return diskFailed;
     }
 
     // ---- the group's thread
