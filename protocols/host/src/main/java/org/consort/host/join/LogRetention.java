@@ -218,7 +218,8 @@ public final class LogRetention implements MembershipListener {
         }
         // At the first index of an epoch, a node may have applied the decision, but failed to adopt the new stack.
         if (position.epoch() != state.epoch() || position.index() <= epochIndex) {
-            return Optional.of("its state is from epoch " + position.epoch() + ", and the stack has changed since");
+            return Optional.of("its state is from epoch " + position.epoch()
+                    + ", and the group has changed its stack or recovered since");
         }
         if (position.index() < log.firstIndex() || replica == null || replica.isEjected) {
             return Optional.of("its state ends at entry " + position.index() + ", and this member has not kept the"
