@@ -25,6 +25,9 @@ final class CatchUp {
     /** On a slow link, a full frame takes much longer than a probe. */
     private long patienceNanos;
 
+    /** How long the last answer took. The donor's probes queue behind an answer, so the donor may seem late for that long. */
+    private long answerNanos;
+
     private long unansweredNanos;
 
     CatchUp(ViewLog log, ViewChangeAcceptor acceptor, ResponseMonitor monitor, ProtocolContext context) {
@@ -40,7 +43,7 @@ final class CatchUp {
     void tick(long nowNanos) {
         if (isAsking) {
             long waitNanos = Math.max(patienceNanos, monitor.timeoutNanos(donor));
-            if (nowNanos - askedNanos < waitNanos && !monitor.isLate(donor)) {
+            if (nowNanos - askedNanos < (monitor.isLate(donor) ? Math.min(2 * answerNanos, waitNanos) : waitNanos)) {
                 return;
             }
             if (nowNanos - askedNanos >= waitNanos) {
@@ -63,7 +66,8 @@ final class CatchUp {
         if (!hasNews) {
             isAsking &= from != donor;
         } else {
-            patienceNanos = Math.min(Math.max(patienceNanos / 2, 2 * (nowNanos - askedNanos)), LONGEST_WAIT_NANOS);
+            answerNanos = nowNanos - askedNanos;
+            patienceNanos = Math.min(Math.max(patienceNanos / 2, 2 * answerNanos), LONGEST_WAIT_NANOS);
             donor = from;
             ask(nowNanos);
         }

@@ -219,6 +219,7 @@ final class RingView {
             handshake.greet(nowNanos);
         }
         reads.sayAgain();
+        acceptor.fetchAgain();
         requestDueNanos = Long.MIN_VALUE;
     }
 
@@ -421,7 +422,8 @@ final class RingView {
     }
 
     private void reportStall(int candidate, long nowNanos) {
-        if (!acceptor.isFrozen()) {
+        // A stranded member reports its own reason.
+        if (!acceptor.isFrozen() || acceptor.isStranded()) {
             return;
         }
         frozenNanos = Math.min(frozenNanos, nowNanos);

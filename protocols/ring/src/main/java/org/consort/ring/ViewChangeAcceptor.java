@@ -1,6 +1,7 @@
 package org.consort.ring;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewChangeAcceptor {
 
-    private static final long FETCH_AGAIN_NANOS = 20_000_000L;
+    private static final long NEXT_DONOR_NANOS = 20_000_000L;
+
+    /** Each request is answered with all missing blocks. On a slow link, more copies would only delay the first one. */
+    private static final long FETCH_AGAIN_NANOS = 1_000_000_000L;
 
     private final ViewLog log;
     private final RingTopology ring;
@@ -131,20 +135,23 @@ final class ViewChangeAcceptor {
             sender.refuse(from, promised);
             return false;
         }
+        if (!ballot.equals(pendingBallot)) {
+            fetchAgain();
+        }
         pending = asked.proposal();
         unawaited = asked.unawaited();
         pendingBallot = ballot;
         pendingFrom = from;
-        fetchDueNanos = Long.MIN_VALUE;
-        fetches = 0;
         return proceed(nowNanos);
     }
 
     void decide(ViewProposal proposal, long nowNanos) {
         if (!decided) {
             decided = true;
+            if (pending == null || !Arrays.equals(pending.neededSeqs(ring.size()), proposal.neededSeqs(ring.size()))) {
+                fetchAgain();
+            }
             pending = proposal;
-            fetchDueNanos = Long.MIN_VALUE;
             proceed(nowNanos);
         }
     }
@@ -183,11 +190,18 @@ final class ViewChangeAcceptor {
         }
     }
 
+    /** Starts over with the first donor: the proposal is new, or a link has lost requests or answers. */
+    void fetchAgain() {
+        fetchDueNanos = Long.MIN_VALUE;
+        fetches = 0;
+    }
+
+    /** Asks one member after the other, and pauses when all have been asked. */
     private void fetch(ViewProposal proposal, long nowNanos) {
         if (nowNanos < fetchDueNanos || !log.reaches(proposal)) {
             return;
         }
-        fetchDueNanos = nowNanos + FETCH_AGAIN_NANOS;
+        fetchDueNanos = nowNanos + ((fetches + 1) % ring.size() == 0 ? FETCH_AGAIN_NANOS : NEXT_DONOR_NANOS);
         long[] needed = proposal.neededSeqs(ring.size());
         for (int origin = 0; origin < needed.length; origin++) {
             long held = log.origin(origin).held();

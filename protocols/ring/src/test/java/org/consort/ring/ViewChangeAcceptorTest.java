@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ViewChangeAcceptorTest {
 
+    private static final long MILLI = 1_000_000;
     private static final Ballot LOW = new Ballot(1, 0);
     private static final Ballot HIGH = new Ballot(1, 1);
 
@@ -52,6 +53,26 @@ class ViewChangeAcceptorTest {
         acceptor.propose(0, LOW, new ViewChangeAcceptor.Asked(nothing(), new BitSet()), 1);
         assertTrue(acceptor.report().accepted().isEmpty());
         assertEquals(List.of(MessageKind.REPORT, MessageKind.REFUSE), sent.kinds);
+    }
+
+    /** The coordinator repeats its proposal until it is accepted, and the blocks may take a second on a slow link. */
+    @Test
+    void each_member_is_asked_for_missing_blocks_once_a_second() {
+        for (long millis = 0; millis < 900; millis += 10) {
+            acceptor.propose(0, LOW, oneBlockOf(0), millis * MILLI);
+        }
+        acceptor.decide(oneBlockOf(0).proposal(), 900 * MILLI);
+        assertEquals(List.of(MessageKind.FETCH, MessageKind.FETCH), sent.kinds);
+
+        acceptor.proceedIfWaiting(1_100 * MILLI);
+        assertEquals(3, sent.kinds.size());
+    }
+
+    @Test
+    void a_new_ballot_asks_for_missing_blocks_at_once() {
+        acceptor.propose(0, LOW, oneBlockOf(0), 1);
+        acceptor.propose(1, HIGH, oneBlockOf(0), 2);
+        assertEquals(List.of(MessageKind.FETCH, MessageKind.FETCH), sent.kinds);
     }
 
     private ViewProposal nothing() {

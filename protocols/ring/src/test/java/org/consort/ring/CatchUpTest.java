@@ -1,0 +1,58 @@
+package org.consort.ring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.BitSet;
+import java.util.Collections;
+import org.consort.View;
+import org.junit.jupiter.api.Test;
+
+class CatchUpTest {
+
+    private static final long MILLI = 1_000_000;
+
+    private final View view = QuorumTest.view(View.Policy.MAJORITY, 3);
+    private final SentFrames sent = new SentFrames();
+    private final MemberStatus status = new MemberStatus();
+    private final RingTopology ring = new RingTopology(
+            view, RingId.firstOf(view), view.members().get(2).id(), RingSettings.ALL, BitSet.valueOf(new long[] {0b100
+            }));
+    private final ViewLog log = sent.log(ring);
+    private final ResponseMonitor monitor = new ResponseMonitor(log, status, sent);
+    private final CatchUp catchUp =
+            new CatchUp(log, new ViewChangeAcceptor(log, new ViewChangeSender(ring, sent), status), monitor, sent);
+
+    @Test
+    void a_donor_whose_probes_queue_behind_a_slow_answer_is_not_replaced() {
+        catchUp.tick(0);
+        catchUp.answered(0, true, 200 * MILLI);
+
+        hearOnlyTheOtherMember(200, 420);
+        assertEquals(2, requests());
+
+        hearOnlyTheOtherMember(420, 620);
+        assertEquals(3, requests());
+    }
+
+    @Test
+    void a_late_donor_on_a_fast_link_is_replaced_at_once() {
+        catchUp.tick(0);
+        catchUp.answered(0, true, MILLI);
+
+        hearOnlyTheOtherMember(20, 120);
+
+        assertEquals(3, requests());
+    }
+
+    private void hearOnlyTheOtherMember(long fromMillis, long toMillis) {
+        for (long millis = fromMillis; millis < toMillis; millis += 20) {
+            monitor.heard(1);
+            monitor.tick(ResponseMonitor.Need.ALWAYS, millis * MILLI);
+            catchUp.tick(millis * MILLI);
+        }
+    }
+
+    private int requests() {
+        return Collections.frequency(sent.kinds, MessageKind.CATCH_UP);
+    }
+}
