@@ -14,17 +14,19 @@ public final class SubmissionPacer {
     private static final int BLOCKS_PER_SECOND = 200;
 
     /** At first, a large entry exceeds the rate rather than delaying the next one for longer than this. */
-    private static final long FIRST_WAIT_NANOS = SECOND / 10;
+    private static final long FIRST_WAIT_NANOS = SECOND / 5;
 
-    /** Each such entry allows a longer wait, up to this one. A joiner would never catch up with a stream of them otherwise. */
-    private static final long LONGEST_WAIT_NANOS = SECOND;
+    /** After a minute, waits may be longer. A joiner might never catch up with a stream of large entries otherwise. */
+    private static final long LATER_WAIT_NANOS = SECOND;
+
+    private static final long LATER_NANOS = 60 * SECOND;
 
     private final long leaseNanos;
     private @Nullable MemberId sponsor;
     private long bytesPerSecond;
     private long untilNanos = Long.MIN_VALUE;
     private long nextNanos = Long.MIN_VALUE;
-    private long mostWaitNanos = FIRST_WAIT_NANOS;
+    private long sinceNanos;
     private boolean isHolding;
 
     /** @param leaseNanos for how long a request is valid */
@@ -35,7 +37,7 @@ public final class SubmissionPacer {
     /** A sponsor asks for a positive rate, or for none with {@link Long#MAX_VALUE}. The lowest request of all sponsors applies. */
     public void limit(MemberId from, long toBytesPerSecond, long nowNanos) {
         if (nowNanos >= untilNanos) {
-            mostWaitNanos = FIRST_WAIT_NANOS;
+            sinceNanos = nowNanos;
         }
         if (nowNanos >= untilNanos || from.equals(sponsor) || toBytesPerSecond < bytesPerSecond) {
             sponsor = from;
@@ -62,11 +64,8 @@ public final class SubmissionPacer {
     public void submitted(int bytes, long nowNanos) {
         if (nowNanos < untilNanos) {
             long fromNanos = Math.max(nextNanos, nowNanos - SECOND / BLOCKS_PER_SECOND);
-            long waitNanos = bytes * SECOND / bytesPerSecond;
-            nextNanos = fromNanos + Math.min(mostWaitNanos, waitNanos);
-            if (waitNanos > mostWaitNanos) {
-                mostWaitNanos = Math.min(LONGEST_WAIT_NANOS, mostWaitNanos + mostWaitNanos / 8);
-            }
+            long mostNanos = nowNanos - sinceNanos < LATER_NANOS ? FIRST_WAIT_NANOS : LATER_WAIT_NANOS;
+            nextNanos = fromNanos + Math.min(mostNanos, bytes * SECOND / bytesPerSecond);
         }
     }
 

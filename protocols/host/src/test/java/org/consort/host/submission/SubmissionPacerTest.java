@@ -35,18 +35,18 @@ class SubmissionPacerTest {
     }
 
     @Test
-    void a_large_entry_delays_the_next_by_100_ms_at_most() {
+    void a_large_entry_delays_the_next_by_200_ms_at_most() {
         pacer.limit(A, 1_000, 0);
         pacer.submitted(200_000, 0);
-        assertEquals(0, pacer.allowedBytes(50 * MILLI));
-        assertTrue(pacer.allowedBytes(100 * MILLI) > 0);
+        assertEquals(0, pacer.allowedBytes(150 * MILLI));
+        assertTrue(pacer.allowedBytes(200 * MILLI) > 0);
     }
 
     @Test
-    void a_stream_of_large_entries_is_slowed_down_to_the_rate() {
+    void a_stream_of_large_entries_is_slowed_down_to_the_rate_after_a_minute() {
         long now = 0;
         long waitNanos = 0;
-        for (int i = 0; i < 20; i++) {
+        while (now < 62_000 * MILLI) {
             pacer.limit(A, 250_000, now);
             pacer.submitted(150_000, now);
             assertEquals(0, pacer.allowedBytes(now));
