@@ -1,5 +1,6 @@
 package org.consort.ring;
 
+import org.consort.ring.Probe.Contact;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
@@ -25,7 +26,7 @@ final class CatchUp {
     /** On a slow link, a full frame takes much longer than a probe. */
     private long patienceNanos;
 
-    /** How long the last answer took. The donor's probes queue behind an answer, so the donor may seem late for that long. */
+    /** How long the last answer took. The donor's probes queue behind an answer, so the donor may seem silent for that long. */
     private long answerNanos;
 
     private long unansweredNanos;
@@ -43,7 +44,8 @@ final class CatchUp {
     void tick(long nowNanos) {
         if (isAsking) {
             long waitNanos = Math.max(patienceNanos, monitor.timeoutNanos(donor));
-            if (nowNanos - askedNanos < (monitor.isLate(donor) ? Math.min(2 * answerNanos, waitNanos) : waitNanos)) {
+            boolean isSilent = monitor.contact(ring.self(), donor) == Contact.SILENT;
+            if (nowNanos - askedNanos < (isSilent ? Math.min(2 * answerNanos, waitNanos) : waitNanos)) {
                 return;
             }
             if (nowNanos - askedNanos >= waitNanos) {

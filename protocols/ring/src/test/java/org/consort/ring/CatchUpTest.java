@@ -35,12 +35,14 @@ class CatchUpTest {
     }
 
     @Test
-    void a_late_donor_on_a_fast_link_is_replaced_at_once() {
+    void a_donor_on_a_fast_link_is_replaced_after_one_timeout() {
         catchUp.tick(0);
         catchUp.answered(0, true, MILLI);
 
-        hearOnlyTheOtherMember(20, 120);
+        hearOnlyTheOtherMember(20, 140);
+        assertEquals(2, requests(), "the first large frame on a slow link takes as long");
 
+        hearOnlyTheOtherMember(140, 180);
         assertEquals(3, requests());
     }
 
