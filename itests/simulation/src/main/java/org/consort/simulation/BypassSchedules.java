@@ -44,13 +44,20 @@ final class BypassSchedules {
                 faults.add(new Schedule.Timed(at + after + random.between(-15, 40), further()));
             }
         }
-        if (random.chance(0.15)) {
+        boolean hasOneSurvivor = random.chance(0.15);
+        if (hasOneSurvivor) {
             faults.addAll(onlySurvivorIsSilent());
         }
         Schedule.Load load = new Schedule.Load(
                 SPAN_MILLIS, random.between(8_000, 60_000), random.chance(0.2) ? 20_000 : 200, 0.7, 50_000);
         View.Policy policy = random.chance(0.8) ? View.Policy.MAJORITY : View.Policy.STATIC;
-        return new Schedule(seed, members, policy, settings(policy), NetworkConditions.any(random), load, List.of())
+        Map<String, String> settings = settings(policy);
+        if (hasOneSurvivor) {
+            // One member may continue alone only if every member holds each stable block.
+            settings.computeIfPresent(
+                    "resilience", (key, value) -> String.valueOf(Math.max(Integer.parseInt(value), members - 1)));
+        }
+        return new Schedule(seed, members, policy, settings, NetworkConditions.any(random), load, List.of())
                 .alsoFaults(faults);
     }
 

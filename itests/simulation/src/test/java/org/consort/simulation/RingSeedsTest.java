@@ -100,6 +100,11 @@ class RingSeedsTest {
     }
 
     @Test
+    void the_only_survivor_of_seven_members_continues() {
+        RingRuns.BYPASS.pass(1145);
+    }
+
+    @Test
     void rings_that_bypass_members_pass_fresh_seeds() {
         Seeds.passFresh("BYPASS", RingRuns.BYPASS, Long.getLong("consort.fresh", 200) / 4);
         Seeds.passFresh("BYPASS_WORLD", RingRuns.BYPASS_WORLD, Long.getLong("consort.fresh", 200) / 8);
