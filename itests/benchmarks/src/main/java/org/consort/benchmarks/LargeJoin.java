@@ -130,7 +130,8 @@ public final class LargeJoin {
     private void launch() throws IOException, InterruptedException {
         int heap = words.size() > 3 ? Integer.parseInt(words.get(3)) : Integer.parseInt(words.get(2)) * 3 / 2;
         List<String> arguments = new ArrayList<>(words.subList(0, 3));
-        arguments.add(String.valueOf(members.size()));
+        // Each joiner has a new name, because the group delays a node that fails again and again.
+        arguments.add(String.valueOf(errors.size()));
         File error = File.createTempFile("large-join-" + members.size() + "-", ".err");
         errors.add(error);
         members.add(ChildJvm.start(

@@ -19,6 +19,7 @@ import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.SimResult;
+import org.consort.testkit.sim.SurvivalPolicy;
 import org.consort.testkit.sim.TestedProtocol;
 
 /** Runs of the ring by seed: bare machines, or whole nodes with the models that come with Consort. */
@@ -63,7 +64,7 @@ public enum RingRuns implements Runs {
         static final ProtocolFactory RING = new RingFactory();
         static final SimulationLevel BARE = new SimulationLevel.Bare(new TestedProtocol(RING));
         static final SimulationLevel BARE_PATIENT =
-                new SimulationLevel.Bare(new TestedProtocol(RING, new ByContact(), 2_500));
+                new SimulationLevel.Bare(new TestedProtocol(RING, Levels::mayBlock, 2_500));
         static final SimulationLevel PATIENT =
                 new SimulationLevel.Whole(plan(new ConsistencyChecker.Factory(), new ControlFactory())
                         .with(Map.of("suspicion.timeout.ms", "900", "heartbeat.ms", "100")));
@@ -79,6 +80,20 @@ public enum RingRuns implements Runs {
 
         static final SimulationLevel CONTRADICTORY_SEEDS =
                 new SimulationLevel.Whole(plan(new ControlFactory()).with(SeedLists.CONTRADICTORY));
+
+        /**
+         * Survivors that are all bypassed may also block, if a dead member had lost contact with them. That member may have delivered blocks that
+         * they lack, and they can't tell: rule 3 of ADR 46. Usually {@link ByContact} allows this too, since every member of the ring has lost
+         * contact. It does not if one of them died before it had accepted that ring.
+         */
+        private static boolean mayBlock(List<SurvivalPolicy.Left> left) {
+            return new ByContact().mayStandStill(left)
+                    || left.stream()
+                            .allMatch(
+                                    member -> "true".equals(member.statistics().get("ring.bypassed.self"))
+                                            && member.seenOff().size() + left.size()
+                                                    < member.view().size());
+        }
 
         private static SimulationLevel whole(ModelFactory... models) {
             return new SimulationLevel.Whole(plan(models));

@@ -105,6 +105,11 @@ class RingSeedsTest {
     }
 
     @Test
+    void a_survivor_blocks_if_it_completes_a_view_change_that_bypasses_it() {
+        RingRuns.BYPASS.pass(2496);
+    }
+
+    @Test
     void rings_that_bypass_members_pass_fresh_seeds() {
         Seeds.passFresh("BYPASS", RingRuns.BYPASS, Long.getLong("consort.fresh", 200) / 4);
         Seeds.passFresh("BYPASS_WORLD", RingRuns.BYPASS_WORLD, Long.getLong("consort.fresh", 200) / 8);

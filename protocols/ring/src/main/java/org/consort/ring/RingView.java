@@ -333,6 +333,7 @@ final class RingView {
         Map<String, String> all = new TreeMap<>();
         all.put("ring.leader", topology.id(topology.sequencer()).toString());
         all.put("ring.bypassed", String.valueOf(topology.size() - topology.length()));
+        all.put("ring.bypassed.self", String.valueOf(topology.isSelfBypassed()));
         all.put("ring.resent.blocks", String.valueOf(successor.resentBlocks()));
         all.put("ring.rank", String.valueOf(topology.self()));
         all.put("ring.stable", String.valueOf(log.stable()));
