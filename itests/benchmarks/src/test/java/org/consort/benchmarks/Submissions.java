@@ -60,7 +60,9 @@ public class Submissions {
     }
 
     private Block take() {
-        Block taken = submissions.take(Delivery.ATOMIC, MEMBERS - 1).orElseThrow();
+        Block taken = submissions
+                .take(Delivery.ATOMIC, MEMBERS - 1, Block.LIMIT_BYTES)
+                .orElseThrow();
         for (Submission<?> future : submissions.claim(Delivery.ATOMIC, seq + 1, taken.entries())) {
             future.acknowledge(receipt, result);
         }
