@@ -52,6 +52,7 @@ class AccessFilterTest {
         InvocationHandler request = (proxy, asked, arguments) -> switch (asked.getName()) {
             case "getHeader" -> headers.get(String.valueOf(arguments[0]));
             case "getMethod" -> method;
+            case "getContentLengthLong" -> -1L;
             case "setAttribute" -> users.add(String.valueOf(arguments[1]));
             case "getRemoteAddr" -> "127.0.0.1";
             case "getRemoteUser" -> null;
