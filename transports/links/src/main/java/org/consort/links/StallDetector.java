@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A link is stalled if data was sent and the peer reports no progress. The detector then sends probes: connections
  * that are closed as soon as they are established. The peer's kernel answers them even if its process is paused, and a
- * slow network answers them late but in order. In both cases the link stays. It is given up only if probes are lost.
+ * slow network answers them late but in order. In both cases the link stays. It is given up if probes are lost, or if
+ * the stall outlasts {@link #ANSWER_LIMIT} answers: a path that drops only large packets looks like a paused peer forever.
  *
  * <p>Time is counted in probes, so a pause of this process does not count against the peer.
  */
@@ -34,6 +35,9 @@ final class StallDetector {
 
     static final int PROBE_LIMIT = 20;
 
+    /** About ten seconds. The handshake of a new link then shows whether large packets arrive. */
+    static final int ANSWER_LIMIT = 10;
+
     private final LinkEventLoop loop;
     private final Function<DialAttempt.Outcome, DialAttempt> probe;
     private final Consumer<String> giveUp;
@@ -46,6 +50,9 @@ final class StallDetector {
 
     /** How many probes had been sent when the peer first reported progress; 0 if it has not. */
     private int progressAt;
+
+    /** How many probes were answered since the peer last reported progress. */
+    private int answers;
 
     /**
      * Creates a detector.
@@ -87,6 +94,7 @@ final class StallDetector {
         probes.forEach(DialAttempt::cancel);
         probes.clear();
         progressAt = 0;
+        answers = 0;
     }
 
     private void tick() {
@@ -107,10 +115,15 @@ final class StallDetector {
 
     private void answered(int lost) {
         boolean isWaiting = progressAt == 0;
+        int answered = answers + 1;
         reset();
         if (lost >= LOST_LIMIT) {
             giveUp.accept("the network has failed and is back; a new connection resumes sooner");
+        } else if (isWaiting && answered == ANSWER_LIMIT) {
+            giveUp.accept("the peer's machine answers, but the peer has received nothing for about "
+                    + TimeUnit.NANOSECONDS.toSeconds(ANSWER_LIMIT * PAUSED_NANOS) + " s");
         } else if (isWaiting) {
+            answers = answered;
             timer = loop.schedule(tick, PAUSED_NANOS);
         }
     }

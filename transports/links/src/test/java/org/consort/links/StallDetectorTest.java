@@ -58,7 +58,7 @@ class StallDetectorTest {
     @Test
     void a_link_survives_the_loss_of_two_probes() {
         cutFor(400);
-        network.run(60_000);
+        network.run(9_000);
 
         assertEquals(List.of(), givenUp);
     }
@@ -66,18 +66,30 @@ class StallDetectorTest {
     @Test
     void a_paused_peer_keeps_its_link_and_is_probed_once_a_second() {
         detector.sent();
-        network.run(60_000);
+        network.run(9_000);
 
         assertEquals(List.of(), givenUp);
-        assertEquals(60, network.attempts.size());
+        assertEquals(9, network.attempts.size());
+    }
+
+    @Test
+    void a_link_breaks_if_only_probes_get_through() {
+        detector.sent();
+        network.run(60_000);
+
+        assertEquals(List.of("the peer's machine answers, but the peer has received nothing for about 10 s"), givenUp);
+        assertEquals(List.of(), network.open());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {300, 900})
     void a_slow_network_keeps_its_link(int roundTripMillis) {
         network.roundTripMillis = roundTripMillis;
-        detector.sent();
-        network.run(60_000);
+        for (int i = 0; i < 10; i++) {
+            detector.sent();
+            network.run(6_000);
+            detector.progressed();
+        }
 
         assertEquals(List.of(), givenUp);
     }
@@ -119,9 +131,9 @@ class StallDetectorTest {
     void a_refused_probe_alone_breaks_no_link() {
         network.refuses = true;
         detector.sent();
-        network.run(10_000);
+        network.run(9_000);
 
         assertEquals(List.of(), givenUp);
-        assertTrue(network.attempts.size() <= 10, "probes: " + network.attempts.size());
+        assertTrue(network.attempts.size() <= 9, "probes: " + network.attempts.size());
     }
 }

@@ -165,7 +165,8 @@ final class MultiHostGroup implements AutoCloseable {
 
     private String states() {
         return members.entrySet().stream()
-                .map(one -> name(one.getKey()) + ": " + one.getValue().state())
+                .map(one -> name(one.getKey()) + ": " + one.getValue().state() + ": "
+                        + one.getValue().why())
                 .collect(Collectors.joining(System.lineSeparator()));
     }
 
