@@ -6,7 +6,8 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.ServerConnector;
 
 /**
- * Adds two things to Jetty's connector: the {@link ConnectionLimit}, and the {@link HttpListener}, which answers 503 while the server starts or stops.
+ * Adds three things to Jetty's connector: the {@link ConnectionLimit}, {@link AcceptedSockets}, and the {@link HttpListener}, which answers 503 while
+ * the server starts or stops.
  *
  * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory takes the existing connector from the
  * server, and returns it with the additions.
@@ -33,6 +34,7 @@ final class ConnectorSetup implements ConnectorFactory {
                 .addCustomizer(listener);
         listener.starting();
         limit.install(connector);
+        new AcceptedSockets().install(connector);
         server.removeConnector(connector);
         return connector;
     }

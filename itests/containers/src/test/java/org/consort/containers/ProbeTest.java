@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +39,12 @@ class ProbeTest {
     private int status(int port, String probe) throws InterruptedException {
         URI address = URI.create("http://127.0.0.1:" + port + "/health/" + probe);
         try {
-            return client.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.discarding())
+            return client.send(
+                            HttpRequest.newBuilder(address).timeout(Await.LONG).build(),
+                            HttpResponse.BodyHandlers.discarding())
                     .statusCode();
+        } catch (HttpTimeoutException e) {
+            throw new AssertionError(address + " neither answers nor closes the connection", e);
         } catch (IOException e) {
             return NOBODY;
         }

@@ -1,0 +1,55 @@
+package org.consort.http;
+
+import java.nio.channels.SelectableChannel;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.jetty.io.SelectorManager;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.IO;
+import org.eclipse.jetty.util.component.LifeCycle;
+
+/**
+ * Closes the sockets that Jetty accepts while it stops. Jetty passes them to a selector that no longer runs, so their clients would wait forever.
+ * Thread-safe.
+ */
+final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle.Listener {
+
+    private final Set<SelectableChannel> open = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isStopped;
+
+    /** Watches a connector that has not started yet. */
+    void install(ServerConnector connector) {
+        connector.getSelectorManager().addEventListener(this);
+    }
+
+    @Override
+    public void onAccepting(SelectableChannel channel) {
+        open.add(channel);
+        if (isStopped) {
+            IO.close(channel);
+        }
+    }
+
+    @Override
+    public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
+        open.remove(channel);
+    }
+
+    @Override
+    public void onClosed(SelectableChannel channel) {
+        open.remove(channel);
+    }
+
+    @Override
+    public void lifeCycleStarting(LifeCycle selectors) {
+        isStopped = false;
+    }
+
+    @Override
+    public void lifeCycleStopped(LifeCycle selectors) {
+        isStopped = true;
+        open.forEach(IO::close);
+        open.clear();
+    }
+}

@@ -1,0 +1,49 @@
+package org.consort.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.channels.SelectableChannel;
+import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.io.SelectorManager;
+import org.eclipse.jetty.server.ServerConnector;
+import org.junit.jupiter.api.Test;
+
+class AcceptedSocketsTest {
+
+    @Test
+    void a_socket_that_is_accepted_while_the_server_stops_is_closed() throws Exception {
+        var server = new org.eclipse.jetty.server.Server();
+        ServerConnector connector = new ServerConnector(server, 1, 1);
+        connector.setHost(InetAddress.getLoopbackAddress().getHostAddress());
+        server.addConnector(connector);
+        CompletableFuture<Boolean> accepting = new CompletableFuture<>();
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        new AcceptedSockets().install(connector);
+        connector.getSelectorManager().addEventListener(new SelectorManager.AcceptListener() {
+            @Override
+            public void onAccepting(SelectableChannel channel) {
+                accepting.complete(true);
+                stopped.join();
+            }
+        });
+        server.start();
+
+        try (Socket client = new Socket(connector.getHost(), connector.getLocalPort())) {
+            accepting.join();
+            connector.getSelectorManager().stop();
+
+            assertEquals(-1, read(client));
+        } finally {
+            stopped.complete(true);
+            server.stop();
+        }
+    }
+
+    private static int read(Socket client) throws IOException {
+        client.setSoTimeout(10_000);
+        return client.getInputStream().read();
+    }
+}
