@@ -68,6 +68,8 @@
     <slf4j.version>2.0.20</slf4j.version>
     <argLine/>
     <jvm.flags/>
+    <!-- A test that takes longer hangs. JUnit prints all threads, and fails it. -->
+    <test.timeout>5m</test.timeout>
     <!-- Generics are checked for null too where the compiler keeps their annotations: see the profile below. -->
     <nullaway.jspecify>false</nullaway.jspecify>
     <!-- Error Prone's own errors, and those of its warnings that have found real bugs in code like this. -->
@@ -537,6 +539,10 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- Late: JaCoCo sets argLine during the build. A module with flags of its own begins with the same two. -->
             <argLine>@{argLine} ${jvm.flags}</argLine>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
