@@ -62,6 +62,7 @@ public final class LogRetention implements MembershipListener {
     private final GroupState state;
     private final Peers peers;
     private final RecentLog log;
+    private final BurstDetector bursts;
     private final Map<String, Replica> replicas = new HashMap<>();
 
     /** When joiners were first told to ask another member. */
@@ -75,14 +76,23 @@ public final class LogRetention implements MembershipListener {
         this.context = context;
         this.state = state;
         this.peers = peers;
-        this.log = new RecentLog(context.settings().bounds().recentLogBytes());
+        long limitBytes = context.settings().bounds().recentLogBytes();
+        this.log = new RecentLog(limitBytes);
+        this.bursts = new BurstDetector(limitBytes, context.settings().timing().suspicionNanos(), context.now());
     }
 
     // ---- what is kept
 
     /** An atomic block was applied here. */
     public void delivered(Block block) {
-        if (!replicas.isEmpty()) {
+        if (replicas.isEmpty()) {
+            return;
+        }
+        // A burst that began before a member was removed may still end in time for it.
+        if (bursts.overflows(block.length(), context.now())
+                && replicas.size() < state.view().size()) {
+            restart();
+        } else {
             log.append(block, state.lastIndex(), state.lineage().history());
         }
     }
@@ -223,8 +233,8 @@ public final class LogRetention implements MembershipListener {
         }
         if (position.index() < log.firstIndex() || replica == null || replica.isEjected) {
             return Optional.of("its state ends at entry " + position.index() + ", and this member has not kept the"
-                    + " entries after that for it: it was ejected, was away for too long, or missed more than"
-                    + " recent.log.limit.bytes");
+                    + " entries after that for it: it was ejected or away for too long, or the group"
+                    + " wrote too much or too fast for recent.log.limit.bytes");
         }
         return log.contains(position.index(), position.digest())
                 ? Optional.empty()
