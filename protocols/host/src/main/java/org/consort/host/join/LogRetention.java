@@ -89,8 +89,9 @@ public final class LogRetention implements MembershipListener {
             return;
         }
         // A burst that began before a member was removed may still end in time for it.
-        if (bursts.overflows(block.length(), context.now())
-                && replicas.size() < state.view().size()) {
+        boolean isAnyAbsent = replicas.size() >= state.view().size();
+        // A durable group needs its margin even if nothing is written after the burst.
+        if (bursts.overflows(block.length(), context.now()) && !isAnyAbsent && !state.isDurable()) {
             restart();
         } else {
             log.append(block, state.lastIndex(), state.lineage().history());

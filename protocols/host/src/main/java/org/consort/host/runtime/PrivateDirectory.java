@@ -1,15 +1,18 @@
 package org.consort.host.runtime;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +52,26 @@ public final class PrivateDirectory {
         } else {
             Files.createDirectories(directory);
         }
+    }
+
+    /**
+     * Opens a new file for reading and writing, which is deleted when it is closed. Creating and opening are one step, so even the owner of the
+     * directory can't replace the file in between.
+     */
+    public static FileChannel openTemporaryFile(Path directory, String suffix) throws IOException {
+        create(directory);
+        Path file = directory.resolve(UUID.randomUUID() + suffix);
+        Set<StandardOpenOption> options = Set.of(
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        return hasOwners(directory)
+                ? FileChannel.open(
+                        file,
+                        options,
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
+                : FileChannel.open(file, options);
     }
 
     private static void check(Path directory) throws IOException {

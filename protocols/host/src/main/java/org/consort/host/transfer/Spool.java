@@ -5,9 +5,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.host.runtime.DataDirectory;
@@ -26,7 +23,6 @@ public final class Spool extends OutputStream {
     private final DataDirectory directory;
     private final long memoryBytes;
     private final List<byte[]> pieces = new ArrayList<>();
-    private @Nullable Path path;
     private @Nullable FileChannel file;
     private byte[] open = new byte[PIECE_BYTES];
     private int used;
@@ -74,11 +70,7 @@ public final class Spool extends OutputStream {
 
     private void flushPiece() throws IOException {
         if (file == null && flushed >= memoryBytes) {
-            PrivateDirectory.create(directory.path());
-            Path created = Files.createTempFile(directory.path(), "transfer", ".spool");
-            path = created;
-            file = FileChannel.open(
-                    created, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+            file = PrivateDirectory.openTemporaryFile(directory.path(), ".spool");
         }
         FileChannel to = file;
         if (to == null) {
@@ -189,10 +181,6 @@ public final class Spool extends OutputStream {
         FileChannel opened = file;
         if (opened != null) {
             opened.close();
-        }
-        Path created = path;
-        if (created != null) {
-            Files.deleteIfExists(created);
         }
     }
 }
