@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -32,12 +33,12 @@ record RunFolders(Path data, Path logs) {
     static RunFolders configured(boolean disk) {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         Path base = Files.isDirectory(MEMORY) && !disk ? MEMORY : temporary;
-        String data =
-                System.getProperty("bench.data", base.resolve("consort-bench").toString());
+        // Some runs need root. Another user must not be able to create the directory first.
+        String name = "consort-bench-" + UUID.randomUUID();
+        String data = System.getProperty("bench.data", base.toString());
         String logs = System.getProperty(
-                "bench.logs", temporary.resolve("consort-bench-logs").toString());
-        return new RunFolders(
-                Path.of(data).resolve("run-" + ProcessHandle.current().pid()), Path.of(logs));
+                "bench.logs", temporary.resolve(name + "-logs").toString());
+        return new RunFolders(Path.of(data).resolve(name), Path.of(logs));
     }
 
     void create() throws IOException {
