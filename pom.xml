@@ -68,7 +68,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <argLine/>
     <jvm.flags/>
-    <!-- A test that takes longer hangs. JUnit prints all threads, and fails it. -->
+    <!-- A test that takes longer hangs. JUnit prints all threads, and interrupts it. -->
     <test.timeout>5m</test.timeout>
     <!-- Generics are checked for null too where the compiler keeps their annotations: see the profile below. -->
     <nullaway.jspecify>false</nullaway.jspecify>
