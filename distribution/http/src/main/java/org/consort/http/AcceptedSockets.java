@@ -14,13 +14,20 @@ import org.eclipse.jetty.util.component.LifeCycle;
  */
 final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle.Listener {
 
+    private static final long ACCEPTOR_MILLIS = 200;
+
+    private final ServerConnector connector;
     private final Set<SelectableChannel> open = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isStopped;
 
+    private AcceptedSockets(ServerConnector connector) {
+        this.connector = connector;
+    }
+
     /** Watches a connector that has not started yet. */
-    void install(ServerConnector connector) {
-        connector.getSelectorManager().addEventListener(this);
+    static void install(ServerConnector connector) {
+        connector.getSelectorManager().addEventListener(new AcceptedSockets(connector));
     }
 
     @Override
@@ -44,6 +51,16 @@ final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle
     @Override
     public void lifeCycleStarting(LifeCycle selectors) {
         isStopped = false;
+    }
+
+    /** The port is closed by now, but the acceptor may still hold a socket. Once the selectors have stopped, it would lose that socket unseen. */
+    @Override
+    public void lifeCycleStopping(LifeCycle selectors) {
+        try {
+            connector.join(ACCEPTOR_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

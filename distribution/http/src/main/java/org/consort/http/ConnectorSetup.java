@@ -34,7 +34,7 @@ final class ConnectorSetup implements ConnectorFactory {
                 .addCustomizer(listener);
         listener.starting();
         limit.install(connector);
-        new AcceptedSockets().install(connector);
+        AcceptedSockets.install(connector);
         server.removeConnector(connector);
         return connector;
     }

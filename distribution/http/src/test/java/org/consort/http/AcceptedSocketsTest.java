@@ -21,7 +21,7 @@ class AcceptedSocketsTest {
         server.addConnector(connector);
         CompletableFuture<Boolean> accepting = new CompletableFuture<>();
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-        new AcceptedSockets().install(connector);
+        AcceptedSockets.install(connector);
         connector.getSelectorManager().addEventListener(new SelectorManager.AcceptListener() {
             @Override
             public void onAccepting(SelectableChannel channel) {
