@@ -95,6 +95,11 @@ class RingSeedsTest {
     }
 
     @Test
+    void a_bypassed_member_with_a_full_backlog_stays_if_the_quorum_needs_it() {
+        RingRuns.BYPASS_WORLD.pass(1841458347871256L);
+    }
+
+    @Test
     void a_bypassed_member_continues_when_the_crashed_others_are_back() {
         RingRuns.BYPASS_WORLD.pass(5928);
     }

@@ -51,6 +51,14 @@ final class BypassPolicy {
         return unsteady.get(rank);
     }
 
+    /** True if the ring has lost so many members that it can't end without bypassed ones. */
+    boolean needsBypassed() {
+        BitSet present = status.gone(ring.view());
+        present.or(ring.bypassed());
+        present.flip(0, ring.size());
+        return !Quorum.permits(ring, present, status.dead(ring.view()), settings.resilience());
+    }
+
     /** The members to bypass, if these are excluded. None if the others would be too few. */
     BitSet choose(BitSet gone) {
         BitSet all = ring.bypassed();

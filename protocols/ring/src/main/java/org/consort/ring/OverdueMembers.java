@@ -73,18 +73,20 @@ final class OverdueMembers {
     /** Called in each period of the monitor. */
     void tick(BypassPolicy policy) {
         bypassingNanos += monitor.periodNanos();
+        // A suspected member does not count for the quorum, so a complaint would block the group for good.
+        boolean canExclude = !policy.needsBypassed();
         for (int rank = 0; rank < ring.size(); rank++) {
             unsteadyNanos[rank] += policy.isUnsteady(rank) ? monitor.periodNanos() : 0;
             if (ring.isBypassed(rank) && unseen.get(rank) && bypassingNanos > SuccessorHandshake.ENTRY_TIMEOUT_NANOS) {
                 context.complain(
                         ring.id(rank), "it has not entered view " + ring.view().number());
-            } else if (unsteadyNanos[rank] > UNSTEADY_TIMEOUTS * monitor.timeoutNanos(rank)) {
+            } else if (canExclude && unsteadyNanos[rank] > UNSTEADY_TIMEOUTS * monitor.timeoutNanos(rank)) {
                 context.complain(
                         ring.id(rank),
                         "the ring bypasses it, and it is too often late to return; check its load, or raise response.timeout.ms");
             }
         }
-        if (limit.isExhausted()) {
+        if (canExclude && limit.isExhausted()) {
             complainOfLaggards();
         }
     }
