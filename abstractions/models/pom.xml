@@ -17,6 +17,11 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -74,7 +74,7 @@
         <artifactId>bnd-maven-plugin</artifactId>
         <configuration>
           <bnd><![CDATA[
--conditionalpackage: org.consort.models
+-conditionalpackage: org.consort.models, org.consort.models.encoding
 ]]></bnd>
         </configuration>
       </plugin>

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.consort.services.encoding.PlainEncoding;
+import org.consort.models.encoding.PlainEncoding;
 import org.consort.spi.MalformedException;
 
 /**

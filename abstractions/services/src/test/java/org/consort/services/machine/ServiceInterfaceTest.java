@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import org.consort.services.encoding.PlainEncoding;
+import org.consort.models.encoding.PlainEncoding;
 import org.consort.spi.service.ServiceInterface;
 import org.consort.spi.service.ServiceMethod;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package org.consort.services.encoding;
+package org.consort.models.encoding;
 
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.consort.spi.replication.TypeArguments;
@@ -23,6 +24,7 @@ final class RecordShape implements Shape {
     private final Class<?> type;
     private volatile List<Part> parts = List.of();
     private volatile boolean ready;
+    private volatile @Nullable Constructor<?> constructor;
 
     RecordShape(Type generic) {
         this.generic = generic;
@@ -83,15 +85,21 @@ final class RecordShape implements Shape {
         return made(values);
     }
 
+    private Constructor<?> constructor() throws NoSuchMethodException {
+        Constructor<?> known = constructor;
+        if (known == null) {
+            known = type.getDeclaredConstructor(Arrays.stream(type.getRecordComponents())
+                    .map(RecordComponent::getType)
+                    .toArray(Class<?>[]::new));
+            known.setAccessible(true);
+            constructor = known;
+        }
+        return known;
+    }
+
     private Object made(@Nullable Object[] values) {
         try {
-            Class<?>[] types = new Class<?>[values.length];
-            for (int i = 0; i < types.length; i++) {
-                types[i] = type.getRecordComponents()[i].getType();
-            }
-            Constructor<?> constructor = type.getDeclaredConstructor(types);
-            constructor.setAccessible(true);
-            return constructor.newInstance(values);
+            return constructor().newInstance(values);
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(type.getName() + " can't be created from the received values: " + e, e);
         }

@@ -1,4 +1,4 @@
-package org.consort.services.encoding;
+package org.consort.models.encoding;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,4 +1,4 @@
-package org.consort.services.encoding;
+package org.consort.models.encoding;
 
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
@@ -68,6 +68,6 @@ final class Shapes {
 
     static IllegalArgumentException unfit(Type type, String instead) {
         return new IllegalArgumentException("type " + type.getTypeName() + " can't be encoded: " + instead
-                + "; or give the service its own encoding");
+                + "; or supply your own encoding or codec");
     }
 }

@@ -1,4 +1,4 @@
-package org.consort.services.encoding;
+package org.consort.models.encoding;
 
 import org.consort.spi.ByteReader;
 
