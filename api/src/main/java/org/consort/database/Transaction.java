@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -76,6 +77,14 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         /** Continues only if the row has this revision; 0 if the row must not exist. */
         public Builder ifRevision(String table, Key key, long revision) {
             return add(new TransactionStep.IfRevision(table, checked(key), checked(revision)));
+        }
+
+        /**
+         * Continues only if a lock is still held, by any member. Otherwise the transaction is rejected with {@link DatabaseError#STALE_TOKEN}.
+         * This fences writes to rows that the lock does not cover. To write the locked rows themselves, use {@link #withLock}.
+         */
+        public Builder ifHeld(LockHandle handle) {
+            return add(new TransactionStep.IfHeld(Objects.requireNonNull(handle, "handle")));
         }
 
         /** Continues only if there is no such row. */

@@ -17,6 +17,7 @@ import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
+import org.consort.database.TransactionStep;
 
 /** The database: tables, rows, transactions. */
 final class DatabaseHandlers {
@@ -158,7 +159,11 @@ final class DatabaseHandlers {
 
     private static ApiResponse transact(ApiRequest request) throws InterruptedException {
         Transaction transaction = request.ask(() -> TransactionJson.transaction(request.fields()));
-        transaction.steps().forEach(step -> protectJobs(request, step.table()));
+        for (TransactionStep step : transaction.steps()) {
+            if (step instanceof TransactionStep.OnTable onTable) {
+                protectJobs(request, onTable.table());
+            }
+        }
         Database database = request.model(Database.class);
         Outcome.Done<CommitResult> done = Outcomes.done(request, () -> database.submit(transaction));
         List<Object> rows = new ArrayList<>();

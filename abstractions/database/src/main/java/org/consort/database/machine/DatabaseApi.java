@@ -28,6 +28,7 @@ import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
+import org.consort.database.TransactionStep;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.models.DeclinedException;
@@ -106,7 +107,11 @@ final class DatabaseApi implements Database {
 
     /** @param kind of the entry */
     CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
-        transaction.steps().forEach(step -> Names.check("table name", step.table()));
+        for (TransactionStep step : transaction.steps()) {
+            if (step instanceof TransactionStep.OnTable onTable) {
+                Names.check("table name", onTable.table());
+            }
+        }
         return limit.allows(store(), transaction.steps())
                 ? submit(RequestCodec.transaction(kind, transaction), ResponseCodec::committed)
                 : full();

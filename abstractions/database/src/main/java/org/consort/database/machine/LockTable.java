@@ -68,14 +68,22 @@ final class LockTable {
      * @throws DeclinedException if it is not held any more, or not by this member
      */
     LockHold held(LockHandle grant, MemberId by) {
+        LockHold hold = held(grant);
+        if (!hold.member().equals(by)) {
+            throw new DeclinedException(
+                    DatabaseError.STALE_TOKEN, hold + " is not held by " + by + ": request it on this member");
+        }
+        return hold;
+    }
+
+    /** The same, whichever member holds it. */
+    LockHold held(LockHandle grant) {
         LockHold hold = holds.get(grant.lock());
-        if (hold == null
-                || !hold.token().equals(Optional.of(grant.token()))
-                || !hold.member().equals(by)) {
+        if (hold == null || !hold.token().equals(Optional.of(grant.token()))) {
             throw new DeclinedException(
                     DatabaseError.STALE_TOKEN,
-                    "lock " + grant.lock() + " with token " + grant.token() + " is no longer held by " + by
-                            + ": it was released, its lease expired, or its member rejoined; request it again");
+                    "lock " + grant.lock() + " with token " + grant.token() + " is no longer held: it was released,"
+                            + " its lease expired, or its member left or rejoined; request it again");
         }
         return hold;
     }

@@ -41,6 +41,7 @@ final class RequestCodec {
     static final int DELETE_RANGE = 6;
     static final int ADD = 7;
     static final int GET = 8;
+    static final int IF_HELD = 9;
 
     private RequestCodec() {}
 
@@ -153,6 +154,8 @@ final class RequestCodec {
             row(out, ADD, s.table(), s.key()).putLong(s.delta()).putLong(s.minimum());
         } else if (step instanceof TransactionStep.Get s) {
             row(out, GET, s.table(), s.key());
+        } else if (step instanceof TransactionStep.IfHeld s) {
+            Fields.putGrant(out.putByte(IF_HELD), s.lock());
         }
     }
 }

@@ -76,6 +76,10 @@ final class TransactionExecutor {
 
     private void step(ByteReader in) {
         int kind = in.getByte();
+        if (kind == RequestCodec.IF_HELD) {
+            locks.held(Fields.grant(in));
+            return;
+        }
         Table table = store.directory().find(Names.readView(in));
         switch (kind) {
             case RequestCodec.IF_REVISION -> ifRevision(table, Fields.key(in, 1), in.getLong());

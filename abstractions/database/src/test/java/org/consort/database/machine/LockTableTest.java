@@ -117,6 +117,21 @@ class LockTableTest {
     }
 
     @Test
+    void a_lock_fences_writes_to_other_rows_at_any_member() {
+        LockHandle grant = lock(a, LockRequest.exclusive("t", X));
+        Key other = Key.of("other");
+        Transaction fenced =
+                Transaction.builder().ifHeld(grant).add("t", other, 1).build();
+        assertTrue(cluster.settled(Outcome.of(b.submit(fenced))).isDone());
+
+        cluster.settled(a.unlock(grant));
+        lock(a, LockRequest.exclusive("t", X));
+
+        assertTrue(cluster.settled(Outcome.of(b.submit(fenced))).isRejected(DatabaseError.STALE_TOKEN));
+        assertEquals(1, a.get("t", other).orElseThrow().number());
+    }
+
+    @Test
     void a_lease_ends_in_the_time_of_the_log_and_its_token_with_it() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X).lease(Duration.ofMillis(300)));
         CompletableFuture<Outcome<LockHandle>> next = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
