@@ -24,6 +24,7 @@
     <module>protocols/ring</module>
     <module>protocols/quorum</module>
     <module>protocols/views</module>
+    <module>itests/junit</module>
     <module>transports/links</module>
     <module>transports/tcp</module>
     <module>transports/aeron</module>
@@ -159,6 +160,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

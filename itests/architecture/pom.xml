@@ -107,6 +107,11 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-simulation</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

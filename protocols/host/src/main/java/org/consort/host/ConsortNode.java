@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Member;
@@ -311,6 +312,15 @@ public final class ConsortNode implements Node {
 
     @Override
     public void close() {
+        close(HostedGroup::leave);
+    }
+
+    /** Closes this node without leaving its groups. The other members see a failure. */
+    public void halt() {
+        close(HostedGroup::halt);
+    }
+
+    private void close(Function<HostedGroup, CompletableFuture<Void>> end) {
         List<CompletableFuture<Void>> leaving = new ArrayList<>();
         long limitNanos = CLOSE_NANOS;
         boolean isInCallback = false;
@@ -318,7 +328,7 @@ public final class ConsortNode implements Node {
             closed = true;
             for (HostedGroup group : groups.values()) {
                 isInCallback |= group.isInCallback();
-                leaving.add(group.leave());
+                leaving.add(end.apply(group));
                 limitNanos = Math.max(limitNanos, group.leaveLimitNanos() + CLOSE_NANOS / 5);
             }
         }

@@ -410,13 +410,22 @@ final class HostedGroup implements Group, LocalMember.Owner {
 
     @Override
     public CompletableFuture<Void> leave() {
+        return stop(LocalMember::leave);
+    }
+
+    /** See {@link ConsortNode#halt}. */
+    CompletableFuture<Void> halt() {
+        return stop(member -> member.context().finish(End.FAILED, "the node was halted"));
+    }
+
+    private CompletableFuture<Void> stop(Consumer<LocalMember> how) {
         if (left.isDone()) {
             return left.copy();
         }
         leaving = true;
         LocalMember of = local;
         if (of != null) {
-            of.context().execute(of::leave);
+            of.context().execute(() -> how.accept(of));
         }
         // The transport may have been removed together with the thread that would leave gracefully.
         host.environment().after(leaveLimitNanos(), () -> abandon("left without a response from the group's thread"));

@@ -6,6 +6,12 @@ import java.util.List;
 /** Reports the end of this process to members of its groups, however it ends. Something outside of the process does so. Thread-safe. */
 public interface CrashReporter {
 
+    /** A node uses this until {@link #nodeClosed}. */
+    default void nodeOpened() {}
+
+    /** A node no longer uses this. */
+    default void nodeClosed() {}
+
     /** Starts what sends the reports, so that the first {@link #set} is fast. May block for a moment. */
     default void prepare() {}
 

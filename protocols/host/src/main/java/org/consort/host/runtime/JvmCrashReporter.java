@@ -64,13 +64,14 @@ final class JvmCrashReporter implements CrashReporter {
         this.startedNanos = System.nanoTime() - restartNanos;
     }
 
-    /** A node uses this until {@link #nodeClosed}. */
-    synchronized void nodeOpened() {
+    @Override
+    public synchronized void nodeOpened() {
         nodes++;
     }
 
     /** The next node may be opened soon, so the process does not end at once. */
-    synchronized void nodeClosed() {
+    @Override
+    public synchronized void nodeClosed() {
         nodes--;
         endIfUnused();
     }

@@ -31,6 +31,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     private final SecureRandom random = new SecureRandom();
     private final DataDirectory dataDirectory;
     private final boolean keepsFiles;
+    private final CrashReporter crashReporter;
     private final ScheduledExecutorService alarms;
     private final Map<String, JvmDisk> disks = new ConcurrentHashMap<>();
 
@@ -40,10 +41,16 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
      * @param keepsFiles false if the directory is only a temporary one
      */
     public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles) {
+        this(nodeName, dataDirectory, keepsFiles, JvmCrashReporter.INSTANCE);
+    }
+
+    /** Creates an environment for a node that can crash without its JVM, as in a test. */
+    public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles, CrashReporter crashReporter) {
+        this.crashReporter = crashReporter;
         this.dataDirectory = new DataDirectory(dataDirectory);
         this.keepsFiles = keepsFiles;
         this.alarms = Executors.newSingleThreadScheduledExecutor(named("consort-" + nodeName + "-alarms"));
-        JvmCrashReporter.INSTANCE.nodeOpened();
+        crashReporter.nodeOpened();
     }
 
     @Override
@@ -148,7 +155,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public CrashReporter crashReporter() {
-        return JvmCrashReporter.INSTANCE;
+        return crashReporter;
     }
 
     @Override
@@ -157,7 +164,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
             return;
         }
         alarms.shutdownNow();
-        JvmCrashReporter.INSTANCE.nodeClosed();
+        crashReporter.nodeClosed();
         disks.values().forEach(JvmDisk::close);
     }
 

@@ -1,0 +1,187 @@
+package org.consort.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class ConsortExtensionTest {
+
+    @Nested
+    class Ring extends Faults {
+        Ring() {
+            super("ring");
+        }
+    }
+
+    @Nested
+    class Quorum extends Faults {
+        Quorum() {
+            super("quorum");
+        }
+    }
+
+    abstract static class Faults {
+
+        @RegisterExtension
+        final ConsortExtension consort;
+
+        Faults(String protocol) {
+            consort = ConsortExtension.withMembers(3)
+                    .settings(settings -> settings.protocol(protocol).with("suspicion.timeout.ms", "1000"));
+        }
+
+        private CompletableFuture<Receipt> submit(String member) {
+            return consort.group(member).submit(ByteBuffer.allocate(1));
+        }
+
+        @Test
+        void members_join_in_the_order_of_their_names() {
+            List<Member> members = consort.group("c").view().members();
+            assertEquals(
+                    List.of("a", "b", "c"), members.stream().map(Member::name).toList());
+        }
+
+        @Test
+        void the_last_member_survives_two_kills_and_the_others_return() {
+            Group a = consort.group("a");
+            consort.kill("a");
+            assertEquals(Group.State.LEFT, a.state());
+            consort.awaitView("b", "c");
+            consort.kill("b");
+            consort.awaitView("c");
+            long before = submit("c").join().index();
+
+            consort.start("a");
+            consort.start("d");
+
+            consort.awaitView("a", "c", "d");
+            assertTrue(submit("a").join().index() > before);
+        }
+
+        @Test
+        void a_paused_member_is_excluded_and_rejoins_when_it_resumes() {
+            MemberId before = consort.group("b").self();
+            consort.pause("b");
+            CompletableFuture<Receipt> waiting = submit("b");
+            consort.awaitView("a", "c");
+            assertFalse(waiting.isDone());
+
+            consort.resume("b");
+
+            consort.awaitView("a", "b", "c");
+            assertNotEquals(before, consort.group("b").self());
+            assertFalse(Outcome.of(waiting).join().isDone());
+        }
+
+        @Test
+        void a_minority_blocks_until_the_cut_heals() {
+            consort.cut("a");
+            consort.awaitView("b", "c");
+            consort.awaitState("a", Group.State.BLOCKED);
+            submit("b").join();
+
+            consort.heal();
+
+            consort.awaitView("a", "b", "c");
+            submit("a").join();
+        }
+
+        @Test
+        void a_kill_fails_the_requests_of_a_paused_member() {
+            consort.pause("c");
+            CompletableFuture<Receipt> waiting = submit("c");
+            consort.kill("c");
+            assertFalse(Outcome.of(waiting).join().isDone());
+            consort.awaitView("a", "b");
+        }
+
+        @Test
+        void a_member_that_stops_leaves_the_view() {
+            consort.stop("a");
+            consort.awaitView("b", "c");
+            assertThrows(IllegalArgumentException.class, () -> consort.group("a"));
+        }
+
+        @Test
+        void a_message_larger_than_a_link_queue_arrives() {
+            consort.group("b").submit(ByteBuffer.allocate(24 << 20)).join();
+        }
+    }
+
+    @Nested
+    class BrokenLink {
+
+        @RegisterExtension
+        final ConsortExtension consort =
+                ConsortExtension.withMembers(3).settings(settings -> settings.with("suspicion.timeout.ms", "1000"));
+
+        @Test
+        void a_ring_excludes_one_end() {
+            consort.cutLink("a", "c");
+            consort.awaitView("a", "b");
+        }
+    }
+
+    @Nested
+    class Durable {
+
+        @RegisterExtension
+        final ConsortExtension consort = ConsortExtension.withMembers(3)
+                .settings(settings -> settings.protocol("quorum").with("quorum.storage", "durable"));
+
+        @Test
+        void a_group_recovers_from_its_files_after_all_members_were_killed() {
+            long before =
+                    consort.group("a").submit(ByteBuffer.allocate(1)).join().index();
+            List<String> all = List.of("a", "b", "c");
+            all.forEach(consort::pause);
+            all.forEach(consort::kill);
+
+            all.forEach(consort::start);
+
+            consort.awaitView("a", "b", "c");
+            assertTrue(consort.group("a").readPoint().join().index() > before);
+            assertEquals(2, consort.group("a").epoch());
+        }
+    }
+
+    @Nested
+    class Shared {
+
+        @RegisterExtension
+        static final ConsortExtension CONSORT = ConsortExtension.withMembers(2);
+
+        static Group first;
+
+        @RepeatedTest(2)
+        void a_static_field_keeps_its_group() {
+            first = first == null ? CONSORT.group("a") : first;
+            assertSame(first, CONSORT.group("a"));
+            first.submit(ByteBuffer.allocate(1)).join();
+        }
+    }
+
+    @Test
+    void an_extension_that_is_not_registered_says_so() {
+        IllegalStateException thrown = assertThrows(
+                IllegalStateException.class,
+                () -> ConsortExtension.withMembers(1).group("a"));
+        assertTrue(thrown.getMessage().contains("@RegisterExtension"));
+    }
+}
