@@ -35,6 +35,7 @@
     <module>abstractions/features</module>
     <module>abstractions/memory</module>
     <module>abstractions/services</module>
+    <module>abstractions/objects</module>
     <module>itests/simulation</module>
     <module>itests/benchmarks</module>
     <module>distribution/launcher</module>
@@ -155,6 +156,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-services</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-objects</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

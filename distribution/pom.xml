@@ -67,6 +67,10 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-shell</artifactId>
     </dependency>
     <dependency>

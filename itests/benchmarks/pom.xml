@@ -56,6 +56,10 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-tcp</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -23,7 +23,8 @@ public enum ThreadRole {
         }
     }
 
-    boolean isCurrent() {
+    /** Whether the current thread has this role. */
+    public boolean isCurrent() {
         return CURRENT.get() == this;
     }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What the host and the transports warn of can be looked up. */
+/** What the host, the transports and the objects warn of can be looked up. */
 class LogCodesTest {
 
     private static final Pattern SAID = Pattern.compile("\\b(?:LOG|log)\\.(?:warn|error)\\(\\s*(.{0,40})");
@@ -24,8 +24,9 @@ class LogCodesTest {
     void each_warning_has_a_code_with_its_cause_and_remedy() {
         Set<String> said = new TreeSet<>();
         List<String> bare = new ArrayList<>();
-        for (Module module : Repository.modules(
-                module -> module.path().equals(Module.HOST) || module.path().startsWith("transports/"))) {
+        for (Module module : Repository.modules(module -> module.path().equals(Module.HOST)
+                || module.path().equals(Module.OBJECTS)
+                || module.path().startsWith("transports/"))) {
             for (Path file : module.mainSources()) {
                 Matcher line = SAID.matcher(Repository.text(file));
                 while (line.find()) {

@@ -25,6 +25,10 @@ record Module(String path, Path folder) {
 
     static final String API = "api";
     static final String HOST = "protocols/host";
+
+    /** A client of the API, not a model: it has threads and clocks, and applications compile against it (ADR 50). */
+    static final String OBJECTS = "abstractions/objects";
+
     static final String TESTKIT = "itests/testkit";
 
     /** Its doctor greets seeds as a member does, at the group's security level. */
@@ -35,12 +39,16 @@ record Module(String path, Path folder) {
 
     /** True for the modules that are deterministic machines: protocols, the host excepted, and abstractions. */
     boolean isMachine() {
-        return (path.startsWith("protocols/") && !path.equals(HOST)) || path.startsWith("abstractions/");
+        return (path.startsWith("protocols/") && !path.equals(HOST)) || isModel();
     }
 
     /** True for the modules that implement a layer behind the API: nobody compiles against them. */
     boolean isImplementation() {
-        return path.startsWith("protocols/") || path.startsWith("transports/") || path.startsWith("abstractions/");
+        return path.startsWith("protocols/") || path.startsWith("transports/") || isModel();
+    }
+
+    private boolean isModel() {
+        return path.startsWith("abstractions/") && !path.equals(OBJECTS);
     }
 
     /** True if main code of this module may use main code of the other. */

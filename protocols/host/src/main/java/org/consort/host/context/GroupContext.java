@@ -66,6 +66,7 @@ public record GroupContext(
     public void describe(Map<String, String> into) {
         status.describe(into);
         counters.describe(into);
+        into.put("suspicion.timeout.ms", String.valueOf(settings.timing().suspicionNanos() / 1_000_000));
         into.put("callbacks.queued", String.valueOf(executors.callbacks().queued()));
         into.put("callbacks.bytes", String.valueOf(executors.callbacks().queuedBytes()));
         into.put("callbacks.done", String.valueOf(executors.callbacks().done()));

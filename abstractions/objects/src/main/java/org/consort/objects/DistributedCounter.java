@@ -1,0 +1,139 @@
+package org.consort.objects;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.RejectedException;
+import org.consort.database.CommitResult;
+import org.consort.database.DatabaseError;
+import org.consort.database.Key;
+import org.consort.database.Row;
+import org.consort.database.Transaction;
+
+/**
+ * A linearizable {@code long} that all members of a group share, like an {@link AtomicLong}. It starts at 0.
+ *
+ * <p>Each update takes a round trip. If you only need unique numbers, an {@link IdGenerator} is much faster. An update
+ * that would overflow throws {@link RejectedException}. The {@linkplain org.consort.objects package} describes threads and other errors.
+ */
+public final class DistributedCounter {
+
+    private final Table table;
+    private final Key key;
+
+    /** The batch that new increments join. */
+    private final AtomicReference<Batch> open =
+            new AtomicReference<>(new Batch(CompletableFuture.completedFuture(null)));
+
+    /**
+     * Increments that are sent together.
+     *
+     * @param size negative once the batch is sent, and takes no more
+     */
+    private record Batch(
+            CompletableFuture<Void> previous, AtomicLong size, CompletableFuture<Outcome<Long>> valueBefore) {
+
+        Batch(CompletableFuture<Void> previous) {
+            this(previous, new AtomicLong(), new CompletableFuture<>());
+        }
+    }
+
+    private DistributedCounter(Group group, String name) {
+        this.table = Table.of(group, "objects.counters");
+        this.key = Table.key(name);
+    }
+
+    /** Returns the counter of this name. */
+    public static DistributedCounter of(Group group, String name) {
+        return new DistributedCounter(group, name);
+    }
+
+    /** The current value. It includes every update that has completed anywhere before this call. */
+    public long get() {
+        return table.read(key).map(Row::number).orElse(0L);
+    }
+
+    /** Sets the value. */
+    public void set(long value) {
+        table.commit(Transaction.builder().put(table.name(), key, bytes(value)));
+    }
+
+    /** Adds to the value, and returns the new value. */
+    public long addAndGet(long delta) {
+        return sum(table.commit(Transaction.builder().add(table.name(), key, delta)));
+    }
+
+    /** Adds to the value, and returns the previous value. */
+    public long getAndAdd(long delta) {
+        return addAndGet(delta) - delta;
+    }
+
+    /** Adds 1, and returns the new value. Concurrent calls on this object share one entry of the log. */
+    public long incrementAndGet() {
+        Threads.checkMayWait();
+        Batch batch = requireNonNull(open.get());
+        long position = batch.size().incrementAndGet();
+        while (position < 0) {
+            batch = requireNonNull(open.get());
+            position = batch.size().incrementAndGet();
+        }
+        if (position == 1) {
+            send(batch);
+        }
+        Outcome<Long> before = batch.valueBefore().join();
+        // A part of the batch may still fit below the greatest value.
+        return before.isRejected(DatabaseError.CONFLICT) ? addAndGet(1) : before.orThrow() + position;
+    }
+
+    /** The first caller of a batch sends it, when the previous batch is done. */
+    private void send(Batch batch) {
+        Deadline deadline = Deadline.forRequest();
+        batch.previous().join();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        open.set(new Batch(done));
+        long size = batch.size().getAndSet(Long.MIN_VALUE);
+        try {
+            Outcome<CommitResult> outcome = table.submit(Transaction.builder().add(table.name(), key, size), deadline);
+            batch.valueBefore().complete(outcome.map(result -> sum(result) - size));
+        } catch (RuntimeException | Error e) {
+            batch.valueBefore().complete(new Outcome.Unknown<>("the increment failed: " + e, Optional.of(e)));
+        } finally {
+            done.complete(null);
+        }
+    }
+
+    private static long sum(CommitResult result) {
+        return result.rows().get(0).orElseThrow().number();
+    }
+
+    /** Subtracts 1, and returns the new value. */
+    public long decrementAndGet() {
+        return addAndGet(-1);
+    }
+
+    /** Sets the value if it is the expected one. Returns whether it was. */
+    public boolean compareAndSet(long expected, long value) {
+        // Adding 0 creates a missing row.
+        return table.tryCommit(
+                Transaction.builder()
+                        .add(table.name(), key, 0)
+                        .ifValue(table.name(), key, bytes(expected))
+                        .put(table.name(), key, bytes(value)),
+                Deadline.forRequest());
+    }
+
+    /** Sets the value to 0, and frees the counter's memory. */
+    public void delete() {
+        table.commit(Transaction.builder().delete(table.name(), key));
+    }
+
+    private static byte[] bytes(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+    }
+}

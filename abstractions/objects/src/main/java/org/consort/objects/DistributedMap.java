@@ -1,0 +1,537 @@
+package org.consort.objects;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.consort.Group;
+import org.consort.Registration;
+import org.consort.RejectedException;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.Row;
+import org.consort.database.RowEvent;
+import org.consort.database.TableInfo;
+import org.consort.database.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link ConcurrentMap} that every member of a group has a copy of. Reads are local, and writes are linearizable.
+ *
+ * <pre>{@code
+ * DistributedMap<String, Long> prices = DistributedMap.of(group, "prices", String.class, Long.class);
+ * prices.listen((product, price) -> System.out.println(product + " " + price));
+ * prices.put("tea", 250L);
+ * }</pre>
+ *
+ * <p><b>Reads</b> send no message. They see every write that has completed on this member, but may lag behind other members, for as long as this
+ * one is cut off. {@link #getLinearizable} does not lag. Iterators are weakly consistent, and values are copies.
+ *
+ * <p><b>Writes</b> are one entry of the log each. {@code compute} and {@code merge} call their function locally, and repeat it after a conflict.
+ * {@code computeIfAbsent} trusts a local read that finds the key. Bulk operations are not atomic. If the codec can't decode the previous value,
+ * {@code put} and {@code remove} throw after they have written.
+ *
+ * <p>Keys and values are compared by their encoded bytes, and must not be null. A key has at most 1,023 bytes, and a value 1 MiB. The map is the
+ * table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables ({@link Database#drop} frees one). The
+ * {@linkplain org.consort.objects package} describes threads and errors.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public final class DistributedMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,60}");
+    private static final int CLEAR_ROWS = 1024;
+
+    private final Table table;
+    private final Codec<K> keys;
+    private final Codec<V> values;
+    private final Optional<Duration> timeToLive;
+    private final Optional<Lease> fence;
+
+    /**
+     * Receives the changes of a map from all members, one at a time and in the order of the log.
+     *
+     * @param <K> the type of the keys
+     * @param <V> the type of the values
+     */
+    @FunctionalInterface
+    public interface Listener<K, V> {
+
+        /** An entry was written, or removed if the value is empty. */
+        void changed(K key, Optional<V> value);
+
+        /** An entry's time to live has passed. By default, this is reported as a removal. */
+        default void expired(K key) {
+            changed(key, Optional.empty());
+        }
+
+        /**
+         * Changes may have been missed, because the listener or its member was too far behind. The gap is also logged. Read the map again if you
+         * keep a copy of it.
+         */
+        default void missed() {}
+    }
+
+    private DistributedMap(
+            Table table, Codec<K> keys, Codec<V> values, Optional<Duration> timeToLive, Optional<Lease> fence) {
+        this.table = table;
+        this.keys = keys;
+        this.values = values;
+        this.timeToLive = timeToLive;
+        this.fence = fence;
+    }
+
+    /** Returns the map of this name, with {@linkplain Codec#of(Class) built-in codecs}. */
+    public static <K, V> DistributedMap<K, V> of(Group group, String name, Class<K> keyType, Class<V> valueType) {
+        return of(group, name, Codec.of(keyType), Codec.of(valueType));
+    }
+
+    /**
+     * Returns the map of this name.
+     *
+     * @param name 1 to 60 characters of {@code [A-Za-z0-9._-]}
+     */
+    public static <K, V> DistributedMap<K, V> of(Group group, String name, Codec<K> keys, Codec<V> values) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "invalid map name '" + name + "': use 1 to 60 characters (letters, digits, '.', '_' or '-')");
+        }
+        return new DistributedMap<>(
+                Table.of(group, "map." + name),
+                requireNonNull(keys, "keys"),
+                requireNonNull(values, "values"),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /**
+     * Returns a view of this map whose writes expire. An entry is never removed early. It is removed 100 to 300 ms late, plus one round trip for
+     * every 100 ms of its time to live, and not while the group is blocked. A later write
+     * replaces the time to live.
+     *
+     * @param time from 1 ms to ten years; a write with another time throws {@link IllegalArgumentException}
+     */
+    public DistributedMap<K, V> withTimeToLive(Duration time) {
+        return new DistributedMap<>(table, keys, values, Optional.of(time), fence);
+    }
+
+    /**
+     * Returns a view of this map whose writes succeed only while the lease is valid and the group has not released it. Later ones throw {@link RejectedException}
+     * with {@link DatabaseError#STALE_TOKEN}. So no write of a holder is ordered after the grant to the next one.
+     *
+     * @throws IllegalArgumentException if the lease is from a group with another name
+     */
+    public DistributedMap<K, V> fencedBy(Lease lease) {
+        String groupName = lease.hold().session().group().name();
+        if (!groupName.equals(table.session().group().name())) {
+            throw new IllegalArgumentException(
+                    "the lease is from group '" + groupName + "': use a lock of the map's own group");
+        }
+        // After a partition under last-survivor, the other side may have granted a lock with the same handle.
+        Table guarded = new Table(table.session(), table.name(), () -> {
+            if (!lease.isValid()) {
+                throw new RejectedException(DatabaseError.STALE_TOKEN, lease + " was released or lost: lock again");
+            }
+        });
+        return new DistributedMap<>(guarded, keys, values, timeToLive, Optional.of(lease));
+    }
+
+    /** Calls a listener for each later change, until the registration is closed. It may also get changes that this member had not applied yet. */
+    public Registration listen(Listener<? super K, V> listener) {
+        requireNonNull(listener, "listener");
+        Consumer<RowEvent> events = event -> {
+            if (event.kind() == RowEvent.Kind.EXPIRED) {
+                listener.expired(decode(event.key()));
+            } else {
+                listener.changed(decode(event.key()), event.row().map(this::value));
+            }
+        };
+        return Subscription.start(table, KeyRange.all(), events, listener::missed);
+    }
+
+    // Reads
+
+    @Override
+    public @Nullable V get(Object key) {
+        return valueOrNull(table.get(encode(key), Deadline.forRequest()));
+    }
+
+    /** Returns the value after every write that has completed anywhere before this call. Takes a round trip. */
+    public Optional<V> getLinearizable(K key) {
+        return table.read(encode(key)).map(this::value);
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return table.get(encode(key), Deadline.forRequest()).isPresent();
+    }
+
+    @Override
+    public boolean containsValue(Object value) {
+        ByteBuffer wanted = ByteBuffer.wrap(encodeValue(value));
+        return table.scan(KeyRange.all(), Deadline.forRequest())
+                .anyMatch(row -> row.value().equals(wanted));
+    }
+
+    @Override
+    public int size() {
+        // Waits until this node has a replica.
+        var unused = table.get(Key.of(0), Deadline.forRequest());
+        TableInfo info = table.database().tables().get(table.name());
+        return info == null ? 0 : (int) Math.min(info.rows(), Integer.MAX_VALUE);
+    }
+
+    // Writes
+
+    @Override
+    public @Nullable V put(K key, V value) {
+        Key row = encode(key);
+        return previous(put(transaction().get(table.name(), row), row, encodeValue(value)));
+    }
+
+    /** Writes an entry that {@linkplain #withTimeToLive expires}. Returns the previous value, or null. */
+    public @Nullable V put(K key, V value, Duration time) {
+        return withTimeToLive(time).put(key, value);
+    }
+
+    @Override
+    public @Nullable V remove(Object key) {
+        Key row = encode(key);
+        return previous(transaction().get(table.name(), row).delete(table.name(), row));
+    }
+
+    @Override
+    public @Nullable V putIfAbsent(K key, V value) {
+        Key row = encode(key);
+        byte[] bytes = encodeValue(value);
+        Deadline deadline = Deadline.forRequest();
+        while (!table.tryCommit(put(transaction().ifAbsent(table.name(), row), row, bytes), deadline)) {
+            Optional<Row> present = table.get(row, deadline);
+            if (present.isPresent()) {
+                return value(present.get());
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public @Nullable V replace(K key, V value) {
+        Key row = encode(key);
+        byte[] bytes = encodeValue(value);
+        Deadline deadline = Deadline.forRequest();
+        while (true) {
+            Optional<Row> old =
+                    table.get(row, deadline).or(() -> table.read(row, deadline).orThrow());
+            if (old.isEmpty()) {
+                return null;
+            }
+            Transaction.Builder unchanged =
+                    transaction().ifRevision(table.name(), row, old.get().revision());
+            if (table.tryCommit(put(unchanged, row, bytes), deadline)) {
+                return value(old.get());
+            }
+        }
+    }
+
+    @Override
+    public boolean replace(K key, V oldValue, V newValue) {
+        Key row = encode(key);
+        Transaction.Builder unchanged = transaction().ifValue(table.name(), row, encodeValue(oldValue));
+        return table.tryCommit(put(unchanged, row, encodeValue(newValue)), Deadline.forRequest());
+    }
+
+    @Override
+    public boolean remove(Object key, Object value) {
+        Key row = encode(key);
+        Transaction.Builder unchanged = transaction().ifValue(table.name(), row, encodeValue(value));
+        return table.tryCommit(unchanged.delete(table.name(), row), Deadline.forRequest());
+    }
+
+    @Override
+    public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
+        // The inherited method would compare the old value, which the function may have changed.
+        Key row = encode(key);
+        while (true) {
+            Optional<Row> old = table.get(row, Deadline.forRequest());
+            V value = function.apply(key, valueOrNull(old));
+            Transaction.Builder unchanged = transaction()
+                    .ifRevision(table.name(), row, old.map(Row::revision).orElse(0L));
+            Transaction.Builder write =
+                    value == null ? unchanged.delete(table.name(), row) : put(unchanged, row, encodeValue(value));
+            if (table.tryCommit(write, Deadline.forRequest())) {
+                return value;
+            }
+        }
+    }
+
+    @Override
+    public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
+        requireNonNull(function, "function");
+        return compute(key, (same, old) -> old == null ? null : function.apply(key, old));
+    }
+
+    @Override
+    public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
+        requireNonNull(value, "value");
+        requireNonNull(function, "function");
+        return compute(key, (same, old) -> old == null ? value : function.apply(old, value));
+    }
+
+    @Override
+    public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
+        requireNonNull(function, "function");
+        keySet().forEach(key -> computeIfPresent(key, (same, old) -> requireNonNull(function.apply(key, old))));
+    }
+
+    /** Removes up to {@code limit} rows that match, but none that was written after it was tested. */
+    private boolean removeRows(Predicate<Row> matches, long limit) {
+        Iterator<Row> rows = table.rows(KeyRange.all(), Deadline::forRequest);
+        long removed = 0;
+        while (removed < limit && rows.hasNext()) {
+            Row row = rows.next();
+            Transaction.Builder removal = transaction()
+                    .ifRevision(table.name(), row.key(), row.revision())
+                    .delete(table.name(), row.key());
+            if (matches.test(row) && table.tryCommit(removal, Deadline.forRequest())) {
+                removed++;
+            }
+        }
+        return removed > 0;
+    }
+
+    /** Removes the entries that were written before this call, on any member. */
+    @Override
+    public void clear() {
+        var unused = table.read(Key.of(0));
+        Iterator<Row> rows = table.rows(KeyRange.all(), Deadline::forRequest);
+        while (rows.hasNext()) {
+            Transaction.Builder batch = transaction();
+            for (int i = 0; i < CLEAR_ROWS && rows.hasNext(); i++) {
+                batch.delete(table.name(), rows.next().key());
+            }
+            table.commit(batch);
+        }
+    }
+
+    private Transaction.Builder transaction() {
+        Transaction.Builder steps = Transaction.builder();
+        fence.ifPresent(lease -> steps.ifHeld(lease.handle()));
+        return steps;
+    }
+
+    private Transaction.Builder put(Transaction.Builder steps, Key key, byte[] value) {
+        return timeToLive.isPresent()
+                ? steps.put(table.name(), key, value, timeToLive.get())
+                : steps.put(table.name(), key, value);
+    }
+
+    private @Nullable V previous(Transaction.Builder getThenWrite) {
+        return valueOrNull(table.commit(getThenWrite).rows().get(0));
+    }
+
+    // Encoding
+
+    /** A row's key can't be empty. So a zero byte is put before an empty key, and before a key that begins with one. */
+    @SuppressWarnings("unchecked") // The codec throws ClassCastException for another type, as Map allows.
+    private Key encode(Object key) {
+        byte[] bytes = keys.encode((K) requireNonNull(key, "key"));
+        return bytes.length > 0 && bytes[0] != 0 ? Key.of(bytes) : Table.append(Key.of(new byte[1]), bytes);
+    }
+
+    private K decode(Key key) {
+        byte[] bytes = key.bytes();
+        return keys.decode(bytes[0] == 0 ? Arrays.copyOfRange(bytes, 1, bytes.length) : bytes);
+    }
+
+    @SuppressWarnings("unchecked") // As for keys.
+    private byte[] encodeValue(Object value) {
+        return values.encode((V) requireNonNull(value, "value"));
+    }
+
+    private V value(Row row) {
+        return requireNonNull(values.decode(Table.bytes(row)), "the codec has decoded a value as null");
+    }
+
+    private @Nullable V valueOrNull(Optional<Row> row) {
+        return row.isPresent() ? value(row.get()) : null;
+    }
+
+    // Views
+
+    @Override
+    public Set<K> keySet() {
+        return new SetView<>(row -> decode(row.key())) {
+            @Override
+            public boolean contains(Object key) {
+                return containsKey(key);
+            }
+
+            @Override
+            public boolean remove(Object key) {
+                return DistributedMap.this.remove(key) != null;
+            }
+        };
+    }
+
+    @Override
+    public Set<Entry<K, V>> entrySet() {
+        return new SetView<>(WriteThroughEntry::new) {
+            @Override
+            public boolean contains(Object other) {
+                return other instanceof Entry<?, ?> entry
+                        && table.get(encode(entry.getKey()), Deadline.forRequest())
+                                .filter(row -> row.value().equals(ByteBuffer.wrap(encodeValue(entry.getValue()))))
+                                .isPresent();
+            }
+
+            @Override
+            public boolean remove(Object other) {
+                return other instanceof Entry<?, ?> entry
+                        && DistributedMap.this.remove(entry.getKey(), entry.getValue());
+            }
+        };
+    }
+
+    @Override
+    public Collection<V> values() {
+        return new AbstractCollection<>() {
+            @Override
+            public Iterator<V> iterator() {
+                return new RowIterator<>(DistributedMap.this::value);
+            }
+
+            @Override
+            public boolean contains(Object value) {
+                return containsValue(value);
+            }
+
+            @Override
+            public boolean remove(Object value) {
+                ByteBuffer wanted = ByteBuffer.wrap(encodeValue(value));
+                return removeRows(row -> row.value().equals(wanted), 1);
+            }
+
+            @Override
+            public boolean removeIf(Predicate<? super V> filter) {
+                return removeRows(row -> filter.test(value(row)), Long.MAX_VALUE);
+            }
+
+            @Override
+            public Spliterator<V> spliterator() {
+                return concurrent(iterator());
+            }
+
+            @Override
+            public int size() {
+                return DistributedMap.this.size();
+            }
+
+            @Override
+            public void clear() {
+                DistributedMap.this.clear();
+            }
+        };
+    }
+
+    /** The default spliterator relies on a size that does not change. */
+    private static <E> Spliterator<E> concurrent(Iterator<E> elements) {
+        return Spliterators.spliteratorUnknownSize(elements, Spliterator.CONCURRENT | Spliterator.NONNULL);
+    }
+
+    private abstract class SetView<E> extends AbstractSet<E> {
+
+        private final Function<Row, E> element;
+
+        SetView(Function<Row, E> element) {
+            this.element = element;
+        }
+
+        @Override
+        public Iterator<E> iterator() {
+            return new RowIterator<>(element);
+        }
+
+        @Override
+        public boolean removeIf(Predicate<? super E> filter) {
+            return removeRows(row -> filter.test(element.apply(row)), Long.MAX_VALUE);
+        }
+
+        @Override
+        public Spliterator<E> spliterator() {
+            return concurrent(iterator());
+        }
+
+        @Override
+        public int size() {
+            return DistributedMap.this.size();
+        }
+
+        @Override
+        public void clear() {
+            DistributedMap.this.clear();
+        }
+    }
+
+    private final class RowIterator<E> implements Iterator<E> {
+
+        private final Iterator<Row> rows = table.rows(KeyRange.all(), Deadline::forRequest);
+        private final Function<Row, E> element;
+        private Optional<Key> last = Optional.empty();
+
+        RowIterator(Function<Row, E> element) {
+            this.element = element;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return rows.hasNext();
+        }
+
+        @Override
+        public E next() {
+            Row row = rows.next();
+            last = Optional.of(row.key());
+            return element.apply(row);
+        }
+
+        @Override
+        public void remove() {
+            Key key = last.orElseThrow(() -> new IllegalStateException("call next() before remove()"));
+            table.commit(transaction().delete(table.name(), key));
+            last = Optional.empty();
+        }
+    }
+
+    @SuppressWarnings("serial") // The map is not serializable.
+    private final class WriteThroughEntry extends SimpleEntry<K, V> {
+
+        WriteThroughEntry(Row row) {
+            super(decode(row.key()), value(row));
+        }
+
+        @Override
+        public V setValue(V value) {
+            put(getKey(), value);
+            return super.setValue(value);
+        }
+    }
+}

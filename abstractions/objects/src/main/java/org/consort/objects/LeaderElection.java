@@ -1,0 +1,206 @@
+package org.consort.objects;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.consort.Group;
+import org.consort.MemberId;
+import org.consort.Registration;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
+import org.consort.database.Transaction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Elects one leader among the candidates in a group, and runs its task.
+ *
+ * <pre>{@code
+ * LeaderElection.of(group, "scheduler").run(lease -> {
+ *     while (true) {
+ *         scheduleJobs();
+ *         Thread.sleep(1000);
+ *     }
+ * });
+ * }</pre>
+ *
+ * <p>Candidates queue for a {@link DistributedLock fair lock}. Close a candidate before its node leaves the group: otherwise its task is interrupted
+ * at the same time as the successor starts. Leadership is a {@link Lease}, so a leader that was paused may still
+ * run for a moment after its successor has started. {@linkplain DistributedMap#fencedBy Fence} the writes that must not overlap. This election has
+ * nothing to do with the leader of the group's protocol.
+ */
+public final class LeaderElection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
+    private static final Codec<MemberId> MEMBER = Codec.of(MemberId.class);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Table table;
+    private final Key key;
+
+    /** What a leader does. */
+    @FunctionalInterface
+    public interface Task {
+
+        /**
+         * Runs when the candidate becomes leader, on the candidate's own daemon thread. The thread is interrupted when leadership is lost or the
+         * candidate withdraws; the task must then end. If the task returns earlier, the candidate remains leader.
+         *
+         * @throws Exception to step down. The exception is logged, and the candidate enters the election again after a second
+         */
+        void run(Lease lease) throws Exception;
+    }
+
+    private LeaderElection(Group group, String name) {
+        this.table = Table.of(group, "objects.leaders");
+        this.key = Table.key(name);
+    }
+
+    /** Returns the election of this name. A node takes part only when it calls {@link #run}. */
+    public static LeaderElection of(Group group, String name) {
+        return new LeaderElection(group, name);
+    }
+
+    /**
+     * Enters the election, and runs the task each time that this candidate becomes leader. Returns at once. A candidate that loses leadership enters
+     * again, until the node leaves the group.
+     *
+     * @return withdraws the candidate when it is closed. Closing interrupts the task, and waits until it has ended and another candidate can lead.
+     *     Closing does not wait in the task itself, in a callback of a group, or in an interrupted thread
+     */
+    public Registration run(Task task) {
+        Candidate candidate = new Candidate(requireNonNull(task, "task"));
+        candidate.thread.start();
+        return candidate;
+    }
+
+    /**
+     * The leader as this member knows it, which may be out of date. Empty if there is none, or if this member is not
+     * {@linkplain Group.State#ACTIVE active}. Sends no message.
+     */
+    public Optional<MemberId> leader() {
+        if (table.session().group().state() != Group.State.ACTIVE) {
+            return Optional.empty();
+        }
+        return table.get(key, Deadline.forRequest())
+                .map(row -> MEMBER.decode(Table.bytes(row)))
+                .filter(leader -> !table.session().isGone(leader::equals));
+    }
+
+    /**
+     * Calls a listener with the current {@link #leader}, and again when that changes, until the registration is closed. The calls come one at a time.
+     * A slow listener skips leaders that have been replaced meanwhile.
+     */
+    public Registration listen(Consumer<Optional<MemberId>> listener) {
+        requireNonNull(listener, "listener");
+        AtomicBoolean isClosed = new AtomicBoolean();
+        List<Optional<MemberId>> reported = new ArrayList<>();
+        Runnable update = Threads.serial(() -> {
+            Optional<MemberId> leader = leader();
+            if (!reported.contains(leader) && !isClosed.get()) {
+                reported.clear();
+                reported.add(leader);
+                listener.accept(leader);
+            }
+        });
+        Registration changes = table.onChange(KeyRange.only(key), update);
+        update.run();
+        return () -> {
+            isClosed.set(true);
+            changes.close();
+        };
+    }
+
+    /** The leader locks the election's row, and writes its ID there for observers. */
+    private final class Candidate implements Registration {
+
+        private final Task task;
+        private final Thread thread = Threads.daemon("consort-leader-" + key, this::campaign);
+        private final CompletableFuture<Void> withdrawn = new CompletableFuture<>();
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        Candidate(Task task) {
+            this.task = task;
+        }
+
+        private void campaign() {
+            Lease.Target target = new Lease.Target(
+                    table, "leadership of '" + key + "'", LockRequest.exclusive(table.name(), key), this::resign);
+            while (!withdrawn.isDone() && !table.session().hasLeft()) {
+                try {
+                    Optional<Lease> lease = Lease.acquire(target, Deadline.interruptible(Long.MAX_VALUE));
+                    if (lease.isPresent()) {
+                        lead(lease.get());
+                    }
+                } catch (Throwable e) {
+                    failed(e);
+                }
+                // If this clears the interrupt of a withdrawal, the loop still sees the withdrawal.
+                Thread.interrupted();
+            }
+            ended.complete(null);
+        }
+
+        private void lead(Lease lease) throws Exception {
+            CompletableFuture<Void> interrupted =
+                    lease.hold().end().thenAccept(loss -> loss.ifPresent(why -> thread.interrupt()));
+            try {
+                byte[] self = MEMBER.encode(table.session().group().self());
+                Transaction.Builder announcement =
+                        Transaction.builder().put(table.name(), key, self).withLock(lease.handle());
+                table.submit(announcement, Deadline.interruptible(Long.MAX_VALUE))
+                        .orThrow();
+                if (!withdrawn.isDone() && lease.isValid()) {
+                    task.run(lease);
+                    CompletableFuture.anyOf(withdrawn, interrupted).join();
+                }
+            } catch (Exception e) {
+                // After a loss, an exception is the expected way to end.
+                if (lease.isValid()) {
+                    throw e;
+                }
+                LOG.debug("election={} the task of a former leader has ended", key, e);
+            } finally {
+                lease.hold().release();
+                // The interrupt must not hit the next term.
+                interrupted.join();
+            }
+        }
+
+        private CompletableFuture<?> resign(LockHandle handle) {
+            return table.database()
+                    .submit(Transaction.builder()
+                            .delete(table.name(), key)
+                            .withLockThenUnlock(handle)
+                            .build());
+        }
+
+        private void failed(Throwable failure) {
+            if (!withdrawn.isDone() && !table.session().hasLeft()) {
+                LOG.error("CONSORT-O105 election={} a candidate failed, and enters again in a second", key, failure);
+                Deadline.uninterruptible(RETRY_NANOS).await(withdrawn, RETRY_NANOS);
+            }
+        }
+
+        @Override
+        public void close() {
+            boolean isOwnThread = Thread.currentThread().equals(thread);
+            if (withdrawn.complete(null)) {
+                thread.interrupt();
+            }
+            Deadline never = new Deadline(System.nanoTime(), Long.MAX_VALUE, true);
+            while (!isOwnThread && Threads.mayWait() && !never.await(ended, REPORT_NANOS) && !never.isOver()) {
+                LOG.warn("CONSORT-O106 election={} the leader's task ignores its interrupt; waiting for it", key);
+            }
+        }
+    }
+}

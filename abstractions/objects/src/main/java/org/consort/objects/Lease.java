@@ -1,0 +1,100 @@
+package org.consort.objects;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.consort.Outcome;
+import org.consort.View;
+import org.consort.database.DatabaseError;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
+import org.consort.database.Transaction;
+
+/**
+ * One grant of a {@link DistributedLock} or of leadership, with its fencing token. Thread-safe.
+ *
+ * <p>A lease is renewed automatically. It is lost when its member is excluded from the group, or when the group has not confirmed the membership for
+ * three quarters of {@code suspicion.timeout.ms} (1.5 s by default). So a member that is cut off usually gives up before another takes over. This is
+ * not guaranteed: a thread can be paused right after it has checked {@link #isValid}. Only fencing makes a late write harmless.
+ */
+public final class Lease {
+
+    private final Hold hold;
+    private final LockHandle handle;
+
+    private Lease(Hold hold, LockHandle handle) {
+        this.hold = hold;
+        this.handle = handle;
+    }
+
+    /**
+     * What to request.
+     *
+     * @param what names it in messages
+     * @param release sends the request that releases it
+     */
+    record Target(Table table, String what, LockRequest request, Function<LockHandle, CompletableFuture<?>> release) {}
+
+    /** Returns empty at the deadline. */
+    static Optional<Lease> acquire(Target target, Deadline deadline) {
+        Session session = target.table().session();
+        // A request that waits is withdrawn at the deadline. With a short timeout, even a free lock would be missed.
+        boolean waits = deadline.isInfinite();
+        do {
+            LockRequest locks = waits ? target.request() : target.request().timeout(Duration.ZERO);
+            Session.Request request = session.newRequest();
+            Outcome<LockHandle> outcome =
+                    target.table().send(() -> session.database().lock(locks), waits ? deadline : deadline.withGrace());
+            if (outcome.isRejected(DatabaseError.LOCKED)) {
+                waits = true;
+            } else if (session.succeeded(outcome)) {
+                LockHandle handle = outcome.orThrow();
+                Optional<Hold> hold = session.hold(
+                        target.what(), request, () -> target.release().apply(handle), deadline.withGrace());
+                if (hold.isPresent()) {
+                    return Optional.of(new Lease(hold.get(), handle));
+                }
+            }
+        } while (!(waits ? deadline : deadline.withGrace()).isOver());
+        return Optional.empty();
+    }
+
+    Hold hold() {
+        return hold;
+    }
+
+    /**
+     * The fencing token, which is the index of the log entry that granted the lease. A later holder has a greater token. So a resource outside the
+     * group can reject every request with a smaller token than one that it has seen.
+     *
+     * <p>This holds within one {@linkplain View#line line} of the group. Tokens start again if a group loses its state and is founded anew.
+     */
+    public long fencingToken() {
+        return handle.token().index();
+    }
+
+    /** The database's lock. Pass it to {@link Transaction.Builder#ifHeld} to fence a transaction. */
+    public LockHandle handle() {
+        return handle;
+    }
+
+    /** Whether the lease is neither released nor known to be lost. Once false, it stays false. Sends no message. */
+    public boolean isValid() {
+        return hold.isValid();
+    }
+
+    /**
+     * Calls a listener once, with the reason, if the lease is lost or has been lost. It is not called after a normal release. It runs on a thread
+     * of its own.
+     */
+    public void onLost(Consumer<String> listener) {
+        hold.onLost(listener);
+    }
+
+    @Override
+    public String toString() {
+        return "lease with token " + fencingToken();
+    }
+}

@@ -1,0 +1,327 @@
+package org.consort.objects;
+
+import static java.util.Objects.requireNonNull;
+
+import java.lang.ref.WeakReference;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.MemberId;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.View;
+import org.consort.database.Database;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the objects of one group share on this node: blocking requests, and the lease of the membership.
+ *
+ * <p>The group releases what a member holds when it excludes that member. A member that is paused or cut off does not learn of that. So while it
+ * holds anything, it asks for read points, which only a member gets. It gives up its holds if it has had no answer for three quarters of the
+ * suspicion timeout, counted from the question. That is usually before the others exclude it. See ADR 50.
+ */
+final class Session {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int TICKS_PER_LEASE = 15;
+
+    /** A session refers to its group, so a strong reference would keep both forever. */
+    private static final Map<Group, WeakReference<Session>> SESSIONS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private final Group group;
+    private final Database database;
+    private final long leaseNanos;
+    private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
+    private final Map<Object, Turns> queues = new ConcurrentHashMap<>();
+    private final AtomicBoolean isTicking = new AtomicBoolean();
+
+    /** This node was a member at this time, or later. */
+    private final AtomicLong confirmedNanos;
+
+    private final AtomicLong reportedNanos = new AtomicLong(System.nanoTime());
+
+    private Session(Group group) {
+        this.group = group;
+        this.database = group.get(Database.class);
+        long suspicionMillis = Long.parseLong(requireNonNull(group.statistics().get("suspicion.timeout.ms")));
+        this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(suspicionMillis) / 4 * 3;
+        this.confirmedNanos = new AtomicLong(System.nanoTime() - leaseNanos);
+    }
+
+    /** Two threads may create a session each. Both work, and only send more messages. */
+    static Session of(Group group) {
+        WeakReference<Session> known = SESSIONS.get(requireNonNull(group, "group"));
+        Session session = known == null ? null : known.get();
+        if (session == null) {
+            session = new Session(group);
+            SESSIONS.put(group, new WeakReference<>(session));
+        }
+        return session;
+    }
+
+    Group group() {
+        return group;
+    }
+
+    Database database() {
+        return database;
+    }
+
+    boolean hasLeft() {
+        return group.state() == Group.State.LEFT;
+    }
+
+    /**
+     * Whether the member that wrote a row has left the group for good. Read the row before this call, so that the view is at least as new as the
+     * row. A node that is joining again may have newer rows than its view, and so does not judge.
+     */
+    boolean isGone(Predicate<MemberId> isWriter) {
+        View view = group.view();
+        return view.contains(group.self()) && view.members().stream().noneMatch(member -> isWriter.test(member.id()));
+    }
+
+    // Requests
+
+    /**
+     * Sends a request, and repeats it while it is certainly not executed. At the deadline, it cancels the request, and the outcome is unknown.
+     */
+    <T> Outcome<T> send(Supplier<CompletableFuture<T>> request, Deadline deadline) {
+        Threads.checkMayWait();
+        for (long pauseNanos = FIRST_PAUSE_NANOS; ; pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS)) {
+            CompletableFuture<Outcome<T>> answer = Outcome.of(request.get());
+            if (!await(answer, deadline) && answer.cancel(false)) {
+                return new Outcome.Unknown<>("group '" + group.name() + "' did not answer within "
+                        + TimeUnit.NANOSECONDS.toMillis(deadline.elapsedNanos()) + " ms; this node is "
+                        + group.state() + " " + group.stateDetail());
+            }
+            Outcome<T> outcome = answer.join();
+            if (outcome instanceof Outcome.Unknown || !isTransient(outcome) || !pause(pauseNanos, deadline)) {
+                return outcome;
+            }
+        }
+    }
+
+    /** Reads this node's replica, and waits if there is none at the moment. */
+    <T> T readLocally(Supplier<T> read, Deadline deadline) {
+        while (true) {
+            try {
+                return read.get();
+            } catch (NotExecutedException e) {
+                if (!isTransient(e.outcome()) || !Threads.mayWait() || !pause(10 * FIRST_PAUSE_NANOS, deadline)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Whether a request failed for a reason that may pass. */
+    boolean isTransient(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Unknown
+                || outcome instanceof Outcome.NotExecuted<?> failure
+                        && failure.reason().isRetryable()
+                        && !hasLeft();
+    }
+
+    /** Whether a request was executed. False if it failed for a reason that may pass; other failures are thrown. */
+    boolean succeeded(Outcome<?> outcome) {
+        if (outcome instanceof Outcome.Failure<?> failure && !isTransient(outcome)) {
+            throw failure.exception();
+        }
+        return outcome.isDone();
+    }
+
+    /** Waits for a future, and reports if the group is why that takes long. Returns false at the deadline. */
+    boolean await(CompletableFuture<?> future, Deadline deadline) {
+        while (!deadline.await(future, REPORT_NANOS)) {
+            reportIfUnavailable(deadline);
+            if (deadline.isOver()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns false if the deadline is over afterwards. */
+    private boolean pause(long nanos, Deadline deadline) {
+        deadline.await(new CompletableFuture<>(), nanos);
+        reportIfUnavailable(deadline);
+        return !deadline.isOver();
+    }
+
+    private void reportIfUnavailable(Deadline waiting) {
+        long now = System.nanoTime();
+        long last = reportedNanos.get();
+        if (waiting.elapsedNanos() >= REPORT_NANOS
+                && group.state() != Group.State.ACTIVE
+                && now - last >= REPORT_NANOS
+                && reportedNanos.compareAndSet(last, now)) {
+            LOG.warn(
+                    "CONSORT-O102 group={} a call has been waiting for {} s, and this node is {}: {}",
+                    group.name(),
+                    TimeUnit.NANOSECONDS.toSeconds(waiting.elapsedNanos()),
+                    group.state(),
+                    group.stateDetail());
+        }
+    }
+
+    /**
+     * Sends a request that is safe to repeat, until the group has answered it or this node has left. Does not block. Nobody else would release what a
+     * live member holds.
+     */
+    CompletableFuture<Void> sendUntilAnswered(Supplier<CompletableFuture<?>> request) {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        sendUntilAnswered(request, answered, FIRST_PAUSE_NANOS);
+        return answered;
+    }
+
+    private void sendUntilAnswered(
+            Supplier<CompletableFuture<?>> request, CompletableFuture<Void> answered, long pauseNanos) {
+        var unused = Outcome.of(request.get()).thenAccept(outcome -> {
+            if (isTransient(outcome)) {
+                long nextNanos = Math.min(2 * pauseNanos, 10 * LONGEST_PAUSE_NANOS);
+                Threads.schedule(pauseNanos, () -> sendUntilAnswered(request, answered, nextNanos));
+            } else {
+                answered.complete(null);
+            }
+        });
+    }
+
+    /**
+     * Runs an action after those that other threads of this node have started with the same key. Returns empty if the interruptible deadline passes
+     * first.
+     */
+    <T> Optional<T> inTurn(Object key, Deadline deadline, Supplier<Optional<T>> action) {
+        Threads.checkMayWait();
+        Turns turns = requireNonNull(queues.compute(
+                key,
+                (same, old) -> old == null
+                        ? new Turns(new ReentrantLock(true), 1)
+                        : new Turns(old.lock(), old.threads() + 1)));
+        try {
+            return deadline.withLock(turns.lock(), action);
+        } finally {
+            queues.computeIfPresent(
+                    key, (same, old) -> old.threads() == 1 ? null : new Turns(old.lock(), old.threads() - 1));
+        }
+    }
+
+    private record Turns(Lock lock, int threads) {}
+
+    // The lease
+
+    /**
+     * Starts to watch something that the group has granted. If the lease can't be confirmed, releases it and returns empty.
+     *
+     * @param request when the granted request was sent, and by which incarnation
+     */
+    Optional<Hold> hold(String what, Request request, Supplier<CompletableFuture<?>> release, Deadline deadline) {
+        confirm(request.sentNanos());
+        // After a long wait, the grant may be as old as the request. The first answer may also be late, at the end of
+        // an outage.
+        for (int i = 0; i < 2 && System.nanoTime() - confirmedNanos.get() > leaseNanos / 4; i++) {
+            var unused = send(this::askForConfirmation, deadline);
+        }
+        if (whyExpired(request.member()).isPresent()) {
+            var unused = sendUntilAnswered(release);
+            return Optional.empty();
+        }
+        Hold hold = new Hold(this, what, request.member(), release);
+        holds.add(hold);
+        startTicking();
+        return Optional.of(hold);
+    }
+
+    /** The incarnation of this node, and the time, before a request was sent. */
+    record Request(MemberId member, long sentNanos) {}
+
+    Request newRequest() {
+        return new Request(group.self(), System.nanoTime());
+    }
+
+    /** Why this incarnation can no longer rely on what it holds. Empty if it can. */
+    Optional<String> whyExpired(MemberId member) {
+        // Read first: a later incarnation may confirm its own membership.
+        long silentNanos = System.nanoTime() - confirmedNanos.get();
+        Group.State state = group.state();
+        if (!group.self().equals(member) || state == Group.State.LEFT || state == Group.State.JOINING) {
+            return Optional.of("this node is no longer the member " + member + " of the group: " + group.stateDetail());
+        }
+        return silentNanos < leaseNanos
+                ? Optional.empty()
+                : Optional.of("the group has not confirmed this node's membership for "
+                        + TimeUnit.NANOSECONDS.toMillis(silentNanos)
+                        + " ms: the node was paused or cut off, or the group or its callback thread is blocked");
+    }
+
+    /** Waits for a release, so that others find the thing free afterwards. If it takes longer than a lease, it continues in the background. */
+    void awaitRelease(CompletableFuture<Void> released) {
+        if (Threads.mayWait()) {
+            await(released, Deadline.uninterruptible(leaseNanos));
+        }
+    }
+
+    void remove(Hold hold) {
+        holds.remove(hold);
+    }
+
+    private void confirm(long askedNanos) {
+        confirmedNanos.accumulateAndGet(askedNanos, (known, asked) -> asked - known > 0 ? asked : known);
+    }
+
+    private void startTicking() {
+        if (!isTicking.get() && isTicking.compareAndSet(false, true)) {
+            scheduleTick(group.listen(new GroupListener() {
+                @Override
+                public boolean wantsMessages() {
+                    return false;
+                }
+
+                @Override
+                public void onState(Group.State state, String why) {
+                    holds.forEach(Hold::check);
+                }
+            }));
+        }
+    }
+
+    private void scheduleTick(Registration stateListener) {
+        Threads.schedule(leaseNanos / TICKS_PER_LEASE, () -> tick(stateListener));
+    }
+
+    private void tick(Registration stateListener) {
+        if (holds.isEmpty()) {
+            stateListener.close();
+            isTicking.set(false);
+            if (!holds.isEmpty()) {
+                startTicking();
+            }
+            return;
+        }
+        scheduleTick(stateListener);
+        var unused = askForConfirmation();
+        holds.forEach(Hold::check);
+    }
+
+    private CompletableFuture<Void> askForConfirmation() {
+        long askedNanos = System.nanoTime();
+        return group.readPoint().thenRun(() -> confirm(askedNanos));
+    }
+}

@@ -1,0 +1,272 @@
+package org.consort.objects;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.Receipt;
+import org.consort.Registration;
+import org.consort.RejectedException;
+import org.consort.View;
+import org.consort.database.CommitResult;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.Row;
+import org.consort.database.RowEvent;
+import org.consort.database.Transaction;
+import org.consort.database.Watch;
+import org.consort.database.WatchListener;
+import org.consort.spi.Utf8;
+
+/**
+ * A table of the database with blocking methods. It is created by the first write, and reads as empty until then.
+ *
+ * @param beforeSubmit runs each time before a transaction is sent, and may throw
+ */
+record Table(Session session, String name, Runnable beforeSubmit) {
+
+    private static final int NAME_LIMIT_BYTES = 256;
+    private static final int PAGE_ROWS = 128;
+
+    static Table of(Group group, String name) {
+        return new Table(Session.of(group), name, () -> {});
+    }
+
+    /** The key of an object that has one row. */
+    static Key key(String objectName) {
+        byte[] bytes = Utf8.encode(requireNonNull(objectName, "name"));
+        if (bytes.length == 0 || bytes.length > NAME_LIMIT_BYTES || objectName.indexOf('\0') >= 0) {
+            throw new IllegalArgumentException("invalid name '" + objectName + "': use 1 to " + NAME_LIMIT_BYTES
+                    + " bytes of UTF-8, without the character NUL");
+        }
+        return Key.of(bytes);
+    }
+
+    /** The prefix of the keys of an object that has many rows. No object's prefix begins with that of another. */
+    static Key prefix(String objectName) {
+        return append(key(objectName), new byte[1]);
+    }
+
+    static Key append(Key prefix, byte[] suffix) {
+        return Key.of(ByteBuffer.allocate(prefix.length() + suffix.length)
+                .put(prefix.bytes())
+                .put(suffix)
+                .array());
+    }
+
+    static byte[] bytes(Row row) {
+        ByteBuffer value = row.value();
+        byte[] bytes = new byte[value.remaining()];
+        value.get(bytes);
+        return bytes;
+    }
+
+    Database database() {
+        return session.database();
+    }
+
+    /** See {@link Session#send}. */
+    <T> Outcome<T> send(Supplier<CompletableFuture<T>> request, Deadline deadline) {
+        Outcome<T> outcome = session.send(request, deadline);
+        while (outcome.isRejected(DatabaseError.NO_SUCH_TABLE)) {
+            Outcome<Long> created = session.send(() -> database().create(name), deadline);
+            if (!created.isDone() && !created.isRejected(DatabaseError.TABLE_EXISTS)) {
+                return notExecuted(created);
+            }
+            outcome = session.send(request, deadline);
+        }
+        return outcome;
+    }
+
+    Outcome<CommitResult> submit(Transaction.Builder steps, Deadline deadline) {
+        Transaction transaction = steps.build();
+        return send(
+                () -> {
+                    beforeSubmit.run();
+                    return database().submit(transaction);
+                },
+                deadline);
+    }
+
+    CommitResult commit(Transaction.Builder steps) {
+        return submit(steps, Deadline.forRequest()).orThrow();
+    }
+
+    /** Returns false if a condition does not hold. This node's replica then contains the write that broke it. */
+    boolean tryCommit(Transaction.Builder steps, Deadline deadline) {
+        Outcome<CommitResult> outcome = submit(steps, deadline);
+        if (outcome instanceof Outcome.Failure<?> failure && !outcome.isRejected(DatabaseError.CONFLICT)) {
+            throw failure.exception();
+        }
+        return outcome.isDone();
+    }
+
+    /** Reads linearizably. Afterwards, local reads see everything that was acknowledged before this call. */
+    Outcome<Optional<Row>> read(Key key, Deadline deadline) {
+        Outcome<Optional<Row>> outcome = session.send(() -> database().read(name, key), deadline);
+        if (outcome.isRejected(DatabaseError.NO_SUCH_TABLE)) {
+            return new Outcome.Done<>(Receipt.NONE, Optional.empty());
+        }
+        return outcome.isDone() ? outcome : notExecuted(outcome);
+    }
+
+    Optional<Row> read(Key key) {
+        return read(key, Deadline.forRequest()).orThrow();
+    }
+
+    /** For a request that does not change the object, an unknown outcome is the same as no execution. */
+    private static <T> Outcome<T> notExecuted(Outcome<?> failure) {
+        if (failure instanceof Outcome.Unknown<?> unknown) {
+            return new Outcome.NotExecuted<>(Outcome.Reason.BLOCKED, unknown.detail());
+        }
+        return failure.asFailure();
+    }
+
+    /** Reads this node's replica. */
+    Optional<Row> get(Key key, Deadline deadline) {
+        return session.readLocally(() -> database().get(name, key), deadline);
+    }
+
+    /** Reads this node's replica lazily, in key order. It keeps no snapshot open, so later rows may be newer than earlier ones. */
+    Stream<Row> scan(KeyRange range, Deadline deadline) {
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(rows(range, () -> deadline), Spliterator.ORDERED), false);
+    }
+
+    /** Like {@link #scan}, with a deadline for each page. */
+    Iterator<Row> rows(KeyRange range, Supplier<Deadline> deadlines) {
+        return new Iterator<>() {
+            private Iterator<Row> page = Collections.emptyIterator();
+            private Optional<Key> from = Optional.of(range.from());
+
+            @Override
+            public boolean hasNext() {
+                if (!page.hasNext() && from.isPresent()) {
+                    KeyRange rest = new KeyRange(from.get(), range.to());
+                    List<Row> rows = session.readLocally(() -> page(rest), deadlines.get());
+                    from = rows.size() < PAGE_ROWS
+                            ? Optional.empty()
+                            : Optional.of(rows.get(PAGE_ROWS - 1).key().next()).filter(range::contains);
+                    page = rows.iterator();
+                }
+                return page.hasNext();
+            }
+
+            @Override
+            public Row next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return page.next();
+            }
+        };
+    }
+
+    private List<Row> page(KeyRange range) {
+        try (DatabaseSnapshot snapshot = database().snapshot()) {
+            return snapshot.scan(name, range, PAGE_ROWS);
+        } catch (RejectedException e) {
+            if (e.errorCode() != DatabaseError.NO_SUCH_TABLE) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    /**
+     * Repeats an attempt after each change of these rows, of the view or of this node's state, until it has a result. Returns empty at the
+     * deadline.
+     */
+    <T> Optional<T> await(KeyRange range, Deadline deadline, Supplier<Optional<T>> attempt) {
+        Optional<T> result = attempt(attempt);
+        if (result.isPresent() || deadline.isOver()) {
+            return result;
+        }
+        AtomicReference<CompletableFuture<Void>> change = new AtomicReference<>(new CompletableFuture<>());
+        try (Registration unused =
+                onChange(range, () -> requireNonNull(change.get()).complete(null))) {
+            while (true) {
+                CompletableFuture<Void> next = new CompletableFuture<>();
+                change.set(next);
+                result = attempt(attempt);
+                if (result.isPresent() || !session.await(next, deadline) || deadline.isOver()) {
+                    return result;
+                }
+            }
+        }
+    }
+
+    /** A local read fails only when the attempt's deadline is over, and that is a timeout. */
+    private <T> Optional<T> attempt(Supplier<Optional<T>> attempt) {
+        try {
+            Optional<T> result = attempt.get();
+            if (result.isEmpty() && session.hasLeft()) {
+                throw new NotExecutedException(
+                        Outcome.Reason.NOT_A_MEMBER, session.group().stateDetail());
+            }
+            return result;
+        } catch (NotExecutedException e) {
+            if (!session.isTransient(e.outcome())) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Calls a trigger on the group's callback thread after each change of these rows, of the view or of this node's state. */
+    Registration onChange(KeyRange range, Runnable trigger) {
+        ChangeListener listener = new ChangeListener(trigger);
+        Registration rows = database().watch(Watch.of(name, range), listener);
+        Registration membership = session.group().listen(listener);
+        return () -> {
+            rows.close();
+            membership.close();
+        };
+    }
+
+    private record ChangeListener(Runnable trigger) implements WatchListener, GroupListener {
+
+        @Override
+        public void changed(long revision, List<RowEvent> events) {
+            trigger.run();
+        }
+
+        @Override
+        public void compacted(long after, long to) {
+            trigger.run();
+        }
+
+        @Override
+        public boolean wantsMessages() {
+            return false;
+        }
+
+        @Override
+        public void onView(View view) {
+            trigger.run();
+        }
+
+        @Override
+        public void onState(Group.State state, String why) {
+            trigger.run();
+        }
+    }
+}

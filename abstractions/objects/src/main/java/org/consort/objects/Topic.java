@@ -1,0 +1,81 @@
+package org.consort.objects;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import org.consort.Group;
+import org.consort.Registration;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.Transaction;
+
+/**
+ * Publishes messages to all subscribers in a group. Every subscriber gets them once, in the same order.
+ *
+ * <p>Messages are not kept for later subscribers. A subscriber that is slow, or whose member was excluded for a while, catches up from the
+ * database's history: the last 65,536 writes or 64 MiB, of all tables. It never slows down publishers. If it falls further behind, it is told that it
+ * has {@linkplain Subscriber#missed missed} messages.
+ *
+ * <p>A message has at most 1 MiB. The {@linkplain org.consort.objects package} describes threads and errors.
+ *
+ * @param <T> the type of the messages
+ */
+public final class Topic<T> {
+
+    /** Subscribers read the history, so the row itself is not needed. */
+    private static final Duration ROW_LIFETIME = Duration.ofMillis(1);
+
+    private final Table table;
+    private final Key key;
+    private final Codec<T> codec;
+
+    /**
+     * Receives the messages of a topic, one at a time.
+     *
+     * @param <T> the type of the messages
+     */
+    @FunctionalInterface
+    public interface Subscriber<T> {
+
+        /** A message was published, on any member. */
+        void onMessage(T message);
+
+        /** Messages may have been missed at this point. The gap is also logged. */
+        default void missed() {}
+    }
+
+    private Topic(Group group, String name, Codec<T> codec) {
+        this.table = Table.of(group, "objects.topics");
+        this.key = Table.key(name);
+        this.codec = requireNonNull(codec, "codec");
+    }
+
+    /** Returns the topic of this name, with a {@linkplain Codec#of(Class) built-in codec}. */
+    public static <T> Topic<T> of(Group group, String name, Class<T> type) {
+        return of(group, name, Codec.of(type));
+    }
+
+    /** Returns the topic of this name. */
+    public static <T> Topic<T> of(Group group, String name, Codec<T> codec) {
+        return new Topic<>(group, name, codec);
+    }
+
+    /** Publishes a message. Returns when it has its place in the order, without waiting for subscribers. */
+    public void publish(T message) {
+        byte[] bytes = codec.encode(requireNonNull(message, "message"));
+        table.commit(Transaction.builder().put(table.name(), key, bytes, ROW_LIFETIME));
+    }
+
+    /**
+     * Calls a subscriber for each message that is published after this call, until the registration is closed. If this node has not joined yet, the
+     * subscription begins when it joins.
+     */
+    public Registration subscribe(Subscriber<? super T> subscriber) {
+        requireNonNull(subscriber, "subscriber");
+        return Subscription.start(
+                table,
+                KeyRange.only(key),
+                event -> event.row().ifPresent(row -> subscriber.onMessage(codec.decode(Table.bytes(row)))),
+                subscriber::missed);
+    }
+}

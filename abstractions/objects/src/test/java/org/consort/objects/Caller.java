@@ -1,0 +1,80 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.consort.Group;
+import org.consort.database.Database;
+
+/** A call on a thread of its own. */
+record Caller<T>(Thread thread, CompletableFuture<T> result) {
+
+    static <T> Caller<T> start(Callable<T> call) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Thread thread = Threads.daemon("caller", () -> {
+            try {
+                result.complete(call.call());
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+            }
+        });
+        thread.start();
+        return new Caller<>(thread, result);
+    }
+
+    /** Runs a call on so many threads for each group, and returns the results. */
+    static <T> List<T> onAll(List<Group> groups, int threads, Function<Group, Callable<T>> call) {
+        List<Caller<T>> callers = groups.stream()
+                .map(call)
+                .flatMap(each -> IntStream.range(0, threads).mapToObj(i -> start(each)))
+                .toList();
+        return callers.stream().map(Caller::join).toList();
+    }
+
+    /** Waits until the group has this many locks that are held or requested. */
+    static void awaitLocks(Group group, int count) {
+        awaitAt(group, () -> group.get(Database.class).locks().join().size() == count);
+    }
+
+    /** Waits until a table has this many rows. */
+    static void awaitRows(Group group, String table, int count) {
+        Database database = group.get(Database.class);
+        awaitAt(
+                group,
+                () -> database.tables().containsKey(table)
+                        && database.tables().get(table).rows() == count);
+    }
+
+    /** Checks a condition after each round trip. */
+    static void awaitAt(Group group, BooleanSupplier condition) {
+        Deadline deadline = Deadline.forRequest();
+        while (!condition.getAsBoolean()) {
+            assertFalse(deadline.isOver(), "the condition does not hold");
+            group.readPoint().join();
+        }
+    }
+
+    static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
+        T next = queue.poll(30, TimeUnit.SECONDS);
+        assertNotNull(next, "nothing has arrived");
+        return next;
+    }
+
+    T join() {
+        return result.copy().orTimeout(60, TimeUnit.SECONDS).join();
+    }
+
+    Throwable failure() {
+        return assertThrows(CompletionException.class, this::join).getCause();
+    }
+}

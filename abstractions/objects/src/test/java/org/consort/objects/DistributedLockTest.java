@@ -1,0 +1,302 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import org.consort.ConsortException;
+import org.consort.GroupListener;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.RejectedException;
+import org.consort.View;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.Key;
+import org.consort.database.Transaction;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class DistributedLockTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private long unguarded;
+
+    private DistributedLock lock(String member) {
+        return DistributedLock.of(consort.group(member), "x");
+    }
+
+    private DistributedReadWriteLock pair(String member) {
+        return DistributedReadWriteLock.of(consort.group(member), "x");
+    }
+
+    private static boolean isFree(Lock lock) {
+        return Caller.start(() -> {
+                    boolean isFree = lock.tryLock();
+                    if (isFree) {
+                        lock.unlock();
+                    }
+                    return isFree;
+                })
+                .join();
+    }
+
+    private Caller<Long> lockAndUnlock(String member) {
+        DistributedLock lock = lock(member);
+        return Caller.start(() -> {
+            lock.lockInterruptibly();
+            long token = lock.fencingToken();
+            lock.unlock();
+            return token;
+        });
+    }
+
+    @Test
+    void threads_of_all_members_exclude_each_other_and_tokens_grow() {
+        AtomicLong lastToken = new AtomicLong();
+        Caller.onAll(consort.groups(), 3, group -> () -> {
+            DistributedLock lock = DistributedLock.of(group, "x");
+            for (int i = 0; i < 50; i++) {
+                lock.lock();
+                assertTrue(lastToken.getAndSet(lock.fencingToken()) < lock.fencingToken());
+                long seen = unguarded;
+                group.readPoint().join();
+                unguarded = seen + 1;
+                lock.unlock();
+            }
+            return 0;
+        });
+        assertEquals(450, unguarded);
+    }
+
+    @Test
+    void it_is_reentrant_across_objects_and_belongs_to_its_thread() {
+        lock("a").lock();
+        long token = lock("a").fencingToken();
+        assertTrue(lock("a").tryLock());
+        assertEquals(token, lock("a").fencingToken());
+        assertFalse(isFree(lock("a")));
+        DistributedLock same = lock("a");
+        Caller<?> stranger = Caller.start(Executors.callable(same::unlock));
+        assertInstanceOf(IllegalMonitorStateException.class, stranger.failure());
+
+        lock("a").unlock();
+        assertFalse(isFree(lock("b")));
+        lock("a").unlock();
+        assertTrue(isFree(lock("b")));
+        assertThrows(IllegalMonitorStateException.class, same::unlock);
+    }
+
+    @Test
+    void a_timeout_that_is_shorter_than_a_round_trip_gets_a_free_lock() throws InterruptedException {
+        assertTrue(lock("a").tryLock(1, TimeUnit.NANOSECONDS));
+        assertFalse(lock("b").tryLock(Long.MIN_VALUE, TimeUnit.DAYS));
+    }
+
+    @Test
+    void a_timeout_or_an_interrupt_withdraws_the_request() throws InterruptedException {
+        lock("a").lock();
+        long begin = System.nanoTime();
+        assertFalse(lock("b").tryLock(100, TimeUnit.MILLISECONDS));
+        assertTrue(System.nanoTime() - begin >= 100_000_000);
+        Caller.awaitLocks(consort.group("a"), 1);
+
+        Caller<Long> waiter = lockAndUnlock("c");
+        Caller.awaitLocks(consort.group("a"), 2);
+        waiter.thread().interrupt();
+        assertInstanceOf(InterruptedException.class, waiter.failure());
+        Caller.awaitLocks(consort.group("a"), 1);
+    }
+
+    @Test
+    void lock_and_unlock_keep_an_interrupt_for_later() {
+        Thread.currentThread().interrupt();
+        lock("a").lock();
+        lock("a").unlock();
+        assertTrue(Thread.interrupted());
+    }
+
+    @Test
+    void waiters_get_it_in_order_when_the_holder_crashes() {
+        DistributedLock held = lock("a");
+        held.lock();
+        Caller<Long> first = lockAndUnlock("c");
+        Caller.awaitLocks(consort.group("b"), 2);
+        Caller<Long> second = lockAndUnlock("b");
+        Caller.awaitLocks(consort.group("b"), 3);
+        Caller<Long> doomed = lockAndUnlock("a");
+
+        consort.kill("a");
+
+        assertTrue(held.fencingToken() < first.join());
+        assertTrue(first.join() < second.join());
+        assertInstanceOf(NotExecutedException.class, doomed.failure());
+        assertThrows(LockLostException.class, held::unlock);
+    }
+
+    @Test
+    void a_paused_holder_is_told_and_its_writes_are_rejected() throws InterruptedException {
+        DistributedLock held = lock("a");
+        held.lock();
+        held.lock();
+        BlockingQueue<String> losses = new LinkedBlockingQueue<>();
+        held.lease().onLost(losses::add);
+        DistributedMap<String, String> fenced = map("a").fencedBy(held.lease());
+        fenced.put("owner", "a");
+
+        consort.pause("a");
+        Caller<String> duringPause = Caller.start(() -> fenced.put("owner", "a, paused"));
+        lock("b").lock();
+        map("b").fencedBy(lock("b").lease()).put("owner", "b");
+        assertFalse(held.isHeldByCurrentThread());
+        consort.resume("a");
+        consort.awaitView("a", "b", "c");
+
+        assertTrue(Caller.next(losses).startsWith("lock 'x' was lost"));
+        assertInstanceOf(ConsortException.class, duringPause.failure());
+        RejectedException late = assertThrows(RejectedException.class, () -> fenced.put("owner", "a, late"));
+        assertEquals(DatabaseError.STALE_TOKEN, late.errorCode());
+        // The group rejects it too, without the map's own check.
+        Transaction unchecked = Transaction.builder()
+                .ifHeld(held.lease().handle())
+                .delete("map.m", Key.of("owner"))
+                .build();
+        assertTrue(Outcome.of(consort.group("a").get(Database.class).submit(unchecked))
+                .join()
+                .isRejected(DatabaseError.STALE_TOKEN));
+        assertEquals(Optional.of("b"), map("c").getLinearizable("owner"));
+        assertThrows(LockLostException.class, held::lock);
+        assertThrows(LockLostException.class, held::unlock);
+        assertThrows(LockLostException.class, held::unlock);
+        lock("b").unlock();
+        assertTrue(held.tryLock());
+    }
+
+    @Test
+    void the_group_rejects_a_fenced_write_that_was_on_its_way_when_the_lock_was_released() {
+        DistributedLock held = lock("a");
+        held.lock();
+        DistributedMap<String, String> fenced = map("c").fencedBy(held.lease());
+        fenced.put("k", "in time");
+        // The holder does not know of this release, as if it were paused.
+        consort.group("a").get(Database.class).unlock(held.lease().handle()).join();
+        assertTrue(held.isHeldByCurrentThread());
+
+        assertEquals(
+                DatabaseError.STALE_TOKEN,
+                assertThrows(RejectedException.class, () -> fenced.put("k", "late"))
+                        .errorCode());
+    }
+
+    @Test
+    void a_holder_keeps_it_across_a_stack_change() {
+        lock("b").lock();
+        Caller<Long> waiter = lockAndUnlock("c");
+        Caller.awaitLocks(consort.group("a"), 2);
+        consort.group("a")
+                .changeStack(
+                        new ProtocolStack("quorum", consort.group("a").stack().transport(), Map.of()))
+                .join();
+        long token = lock("b").fencingToken();
+        assertFalse(waiter.result().isDone());
+        lock("b").unlock();
+        assertTrue(token < waiter.join());
+    }
+
+    @Test
+    void a_holder_keeps_it_for_longer_than_a_lease_while_another_member_hangs() {
+        lock("b").lock();
+        consort.pause("a");
+        consort.awaitView("b", "c");
+        assertTrue(lock("b").isHeldByCurrentThread());
+        lock("b").unlock();
+    }
+
+    @Test
+    void a_member_that_gave_up_without_being_excluded_releases_it() throws InterruptedException {
+        lock("a").lock();
+        BlockingQueue<String> losses = new LinkedBlockingQueue<>();
+        lock("a").lease().onLost(losses::add);
+        consort.pause("b");
+        consort.pause("c");
+        Caller.next(losses);
+        consort.resume("b");
+        consort.resume("c");
+        lockAndUnlock("b").join();
+    }
+
+    @Test
+    void a_waiter_whose_member_is_excluded_gets_it_after_the_rejoin() {
+        lock("a").lock();
+        Caller<Long> waiter = lockAndUnlock("c");
+        Caller.awaitLocks(consort.group("a"), 2);
+        consort.cut("c");
+        assertFalse(lock("c").tryLock());
+        consort.awaitView("a", "b");
+        lock("a").unlock();
+        consort.heal();
+        waiter.join();
+    }
+
+    @Test
+    void a_callback_of_the_group_is_refused_before_anything_is_sent() {
+        DistributedLock lock = lock("a");
+        CompletableFuture<Void> called = new CompletableFuture<>();
+        CompletableFuture<Void> locked = called.thenRun(lock::lock);
+        consort.group("a").listen(new GroupListener() {
+            @Override
+            public void onView(View view) {
+                called.complete(null);
+            }
+        });
+        assertInstanceOf(
+                IllegalStateException.class,
+                assertThrows(CompletionException.class, locked::join).getCause());
+        assertEquals(Map.of(), consort.group("a").get(Database.class).tables());
+    }
+
+    @Test
+    void readers_share_it_and_a_waiting_writer_goes_before_later_readers() {
+        pair("a").readLock().lock();
+        assertTrue(isFree(pair("b").readLock()));
+        assertThrows(IllegalStateException.class, pair("a").writeLock()::lock);
+        Caller<Long> writer = lockAndUnlock("c");
+        Caller.awaitLocks(consort.group("a"), 2);
+        assertFalse(isFree(pair("b").readLock()));
+        pair("a").readLock().unlock();
+        writer.join();
+    }
+
+    @Test
+    void a_writer_can_downgrade_while_another_writer_waits() {
+        pair("a").writeLock().lock();
+        Caller<Long> writer = lockAndUnlock("c");
+        Caller.awaitLocks(consort.group("a"), 2);
+        pair("a").readLock().lock();
+        pair("a").writeLock().unlock();
+        Caller.awaitLocks(consort.group("a"), 2);
+        assertFalse(writer.result().isDone());
+        pair("a").readLock().unlock();
+        writer.join();
+    }
+
+    private DistributedMap<String, String> map(String member) {
+        return DistributedMap.of(consort.group(member), "m", String.class, String.class);
+    }
+}

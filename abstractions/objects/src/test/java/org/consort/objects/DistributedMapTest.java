@@ -1,0 +1,132 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.junit.ConsortExtension;
+import org.consort.spi.Utf8;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class DistributedMapTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+    private record Point(int x, List<String> tags) {}
+
+    private DistributedMap<String, Long> map(String member) {
+        return DistributedMap.of(consort.group(member), "m", String.class, Long.class);
+    }
+
+    @Test
+    void parallel_merges_lose_no_update() {
+        Caller.onAll(consort.groups(), 2, group -> () -> {
+            Map<String, Long> map = DistributedMap.of(group, "m", String.class, long.class);
+            IntStream.range(0, 50).forEach(i -> map.merge("n", 1L, Long::sum));
+            return 0;
+        });
+        assertEquals(Optional.of(300L), map("a").getLinearizable("n"));
+    }
+
+    @Test
+    void a_function_may_change_the_old_value() {
+        Map<String, byte[]> map = DistributedMap.of(consort.group("a"), "b", String.class, byte[].class);
+        map.put("k", new byte[1]);
+        map.compute("k", (key, old) -> {
+            old[0]++;
+            return old;
+        });
+        assertTrue(map.values().contains(new byte[] {1}));
+    }
+
+    @Test
+    void remove_if_spares_a_value_that_was_replaced_after_it_was_tested() {
+        map("a").put("k", 1L);
+        assertFalse(map("a").values().removeIf(value -> map("b").put("k", 2L) != null));
+        assertEquals(2, map("a").get("k"));
+    }
+
+    @Test
+    void reads_work_without_the_group() {
+        map("c").put("k", 1L);
+        consort.pause("c");
+        assertEquals(Map.of("k", 1L), map("c"));
+        assertEquals(1, map("c").get("k"));
+    }
+
+    @Test
+    void a_listener_sees_writes_removals_and_expiry_and_may_use_the_map() throws InterruptedException {
+        DistributedMap<String, Long> b = map("b");
+        b.listen(new DistributedMap.Listener<>() {
+            @Override
+            public void changed(String key, Optional<Long> value) {
+                b.getLinearizable(key);
+                events.add(key + "=" + value);
+                throw new IllegalStateException("planted");
+            }
+
+            @Override
+            public void expired(String key) {
+                events.add(key + " expired");
+            }
+        });
+        map("a").put("k", 1L);
+        map("c").remove("k");
+        map("a").put("t", 2L, Duration.ofMillis(50));
+
+        for (String expected : List.of("k=Optional[1]", "k=Optional.empty", "t=Optional[2]", "t expired")) {
+            assertEquals(expected, Caller.next(events));
+        }
+        assertTrue(b.isEmpty());
+    }
+
+    @Test
+    void empty_keys_records_and_custom_codecs_work() {
+        Codec<Instant> seconds = Codec.of(
+                time -> Utf8.encode(String.valueOf(time.getEpochSecond())),
+                bytes -> Instant.ofEpochSecond(Long.parseLong(new String(bytes, StandardCharsets.UTF_8))));
+        Map<Point, Instant> times = DistributedMap.of(consort.group("a"), "t", Codec.of(Point.class), seconds);
+        times.put(new Point(1, List.of("x")), Instant.EPOCH);
+        assertEquals(Map.of(new Point(1, List.of("x")), Instant.EPOCH), new HashMap<>(times));
+
+        Map<String, Long> odd = Map.of("", 1L, "\0", 2L, "\0\0", 3L);
+        map("a").putAll(odd);
+        assertEquals(odd, new HashMap<>(map("a")));
+        assertThrows(IllegalArgumentException.class, () -> Codec.of(Thread.class));
+    }
+
+    @Test
+    void iterators_and_clear_handle_more_rows_than_a_page_or_a_transaction() {
+        DistributedMap<String, Long> map = map("a");
+        map.put("0", 0L);
+        Database database = consort.group("a").get(Database.class);
+        IntStream.range(1, 5_000)
+                .mapToObj(i -> database.put(
+                        "map.m", Key.of("" + i), Codec.of(Long.class).encode((long) i)))
+                .toList()
+                .forEach(CompletableFuture::join);
+        assertEquals(5_000, map.values().stream().distinct().count());
+
+        map("b").clear();
+
+        assertEquals(0, map("b").size());
+    }
+}

@@ -1,0 +1,122 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.GroupListener;
+import org.consort.View;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class DistributedSemaphoreTest {
+
+    private static final String TABLE = "objects.semaphores";
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private DistributedSemaphore semaphore(String member) {
+        return DistributedSemaphore.of(consort.group(member), "s", 2);
+    }
+
+    @Test
+    void no_more_callers_than_permits_are_inside() {
+        AtomicInteger inside = new AtomicInteger();
+        Caller.onAll(consort.groups(), 4, group -> {
+            DistributedSemaphore semaphore = DistributedSemaphore.of(group, "s", 3);
+            return () -> {
+                for (int i = 0; i < 30; i++) {
+                    try (var unused = i % 2 == 0
+                            ? semaphore.acquire()
+                            : semaphore.tryAcquire(Duration.ofMinutes(1)).orElseThrow()) {
+                        assertTrue(inside.incrementAndGet() <= 3);
+                        group.readPoint().join();
+                        inside.decrementAndGet();
+                    }
+                }
+                return 0;
+            };
+        });
+        Caller.awaitRows(consort.group("a"), TABLE, 0);
+    }
+
+    @Test
+    void callers_that_give_up_leave_nothing_behind() throws InterruptedException {
+        var first = semaphore("a").tryAcquire(Duration.ZERO).orElseThrow();
+        assertTrue(semaphore("b").tryAcquire(Duration.ZERO).isPresent());
+        assertEquals(Optional.empty(), semaphore("c").tryAcquire(Duration.ofMillis(50)));
+        Caller.awaitRows(consort.group("c"), TABLE, 2);
+        Caller<?> waiter = Caller.start(semaphore("c")::acquire);
+        Caller.awaitRows(consort.group("c"), TABLE, 3);
+        waiter.thread().interrupt();
+        assertInstanceOf(InterruptedException.class, waiter.failure());
+
+        first.close();
+        first.close();
+
+        assertTrue(semaphore("c").tryAcquire(Duration.ZERO).isPresent());
+        assertEquals(Optional.empty(), semaphore("c").tryAcquire(Duration.ZERO));
+    }
+
+    @Test
+    void a_callback_of_the_group_does_not_queue_behind_a_waiting_thread() throws InterruptedException {
+        DistributedSemaphore semaphore = semaphore("a");
+        semaphore.acquire();
+        semaphore.acquire();
+        Caller.start(semaphore::acquire);
+        Caller.awaitRows(consort.group("a"), TABLE, 3);
+        FutureTask<?> inCallback = new FutureTask<>(semaphore::acquire);
+        consort.group("a").listen(new GroupListener() {
+            @Override
+            public void onView(View view) {
+                inCallback.run();
+            }
+        });
+        assertInstanceOf(
+                IllegalStateException.class,
+                assertThrows(ExecutionException.class, inCallback::get).getCause());
+    }
+
+    @Test
+    void the_permits_of_a_crashed_member_return() throws InterruptedException {
+        var lost = semaphore("a").acquire();
+        semaphore("a").acquire();
+        Caller<DistributedSemaphore.Permit> waiter = Caller.start(semaphore("b")::acquire);
+        Caller.awaitRows(consort.group("c"), TABLE, 3);
+
+        consort.kill("a");
+
+        assertTrue(waiter.join().isValid());
+        assertFalse(lost.isValid());
+        Caller.awaitRows(consort.group("c"), TABLE, 1);
+    }
+
+    @Test
+    void a_waiter_whose_member_is_excluded_asks_again() throws InterruptedException {
+        var held = semaphore("a").acquire();
+        semaphore("a").acquire();
+        Caller<DistributedSemaphore.Permit> waiter = Caller.start(semaphore("c")::acquire);
+        Caller.awaitRows(consort.group("a"), TABLE, 3);
+        consort.cut("c");
+        consort.awaitView("a", "b");
+        held.close();
+        var taken = semaphore("b").tryAcquire(Duration.ZERO).orElseThrow();
+        consort.heal();
+        consort.awaitView("a", "b", "c");
+        Caller.awaitRows(consort.group("c"), TABLE, 3);
+        assertFalse(waiter.result().isDone());
+
+        taken.close();
+
+        assertTrue(waiter.join().isValid());
+    }
+}

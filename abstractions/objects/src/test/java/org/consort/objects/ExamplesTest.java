@@ -1,0 +1,125 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.consort.Group;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The examples of {@code docs/abstractions/objects.md} and {@code docs/testing-applications.md}. */
+class ExamplesTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
+    private Group group;
+
+    @BeforeEach
+    void use_a_member() {
+        group = consort.group("b");
+    }
+
+    @Test
+    void a_lock_passes_on_when_its_holder_crashes() throws InterruptedException {
+        DistributedLock.of(consort.group("a"), "invoice").lock();
+        Lock lock = DistributedLock.of(consort.group("b"), "invoice");
+        assertFalse(lock.tryLock());
+
+        consort.kill("a");
+
+        assertTrue(lock.tryLock(5, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void lock() throws InterruptedException {
+        Lock lock = DistributedLock.of(group, "invoice-42");
+        if (lock.tryLock(5, TimeUnit.SECONDS)) {
+            try {
+                sendInvoice();
+            } finally {
+                lock.unlock();
+            }
+        }
+        assertEquals("sent", output.remove());
+    }
+
+    @Test
+    void leader_election() throws InterruptedException {
+        LeaderElection.of(group, "scheduler").run(lease -> scheduleJobs());
+        assertEquals("scheduling", Caller.next(output));
+    }
+
+    @Test
+    void map() throws InterruptedException {
+        var prices = DistributedMap.of(group, "prices", String.class, Long.class);
+        prices.listen((product, price) -> show(product, price));
+        prices.put("tea", 250L);
+        long price = prices.get("tea");
+        assertEquals(250, price);
+        assertEquals("tea Optional[250]", Caller.next(output));
+    }
+
+    @Test
+    void next_id() {
+        IdGenerator orders = IdGenerator.of(group, "orders");
+        long id = orders.next();
+        assertEquals(1, id);
+    }
+
+    @Test
+    void queue() throws InterruptedException {
+        WorkQueue<String> emails = WorkQueue.of(group, "emails", String.class);
+        emails.add("ada@example.com");
+        try (var item = emails.take()) {
+            send(item.value());
+            item.ack();
+        }
+        assertEquals("ada@example.com", output.remove());
+        assertEquals(0, emails.size());
+    }
+
+    @Test
+    void fencing() {
+        var balances = DistributedMap.of(group, "balances", String.class, Long.class);
+        DistributedLock lock = DistributedLock.of(group, "account-7");
+        lock.lock();
+        try {
+            lock.lease().onLost(why -> stopWork());
+            long balance = balances.getOrDefault("7", 0L);
+            balances.fencedBy(lock.lease()).put("7", balance + 100);
+        } finally {
+            lock.unlock();
+        }
+        assertEquals(100, balances.get("7"));
+    }
+
+    private void sendInvoice() {
+        output.add("sent");
+    }
+
+    private void scheduleJobs() {
+        output.add("scheduling");
+    }
+
+    private void show(String product, Optional<Long> price) {
+        output.add(product + " " + price);
+    }
+
+    private void send(String address) {
+        output.add(address);
+    }
+
+    private void stopWork() {
+        output.add("lost");
+    }
+}

@@ -1,0 +1,149 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.consort.MemberId;
+import org.consort.Registration;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class LeaderElectionTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+    private LeaderElection election(String member) {
+        return LeaderElection.of(consort.group(member), "e");
+    }
+
+    /** Enters the election as the candidate at this position. */
+    private Registration run(String member, int position) {
+        Registration candidate = election(member).run(lease -> {
+            events.add(member + " leads");
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                events.add(member + " stops");
+            }
+        });
+        Caller.awaitLocks(consort.group(member), position);
+        return candidate;
+    }
+
+    private void expect(String... expected) throws InterruptedException {
+        for (String event : expected) {
+            assertEquals(event, Caller.next(events));
+        }
+    }
+
+    @Test
+    void candidates_lead_in_turn_without_overlap() throws InterruptedException {
+        Registration a = run("a", 1);
+        Registration b = run("b", 2);
+        run("c", 3);
+        expect("a leads");
+        b.close();
+        a.close();
+        expect("a stops", "c leads");
+    }
+
+    @Test
+    void a_leader_that_is_cut_off_stops_before_its_successor_starts_and_runs_again_later() throws InterruptedException {
+        run("a", 1);
+        Registration b = run("b", 2);
+        expect("a leads");
+        consort.cut("a");
+        expect("a stops", "b leads");
+        consort.heal();
+        b.close();
+        expect("b stops", "a leads");
+    }
+
+    @Test
+    void observers_see_the_leader_and_that_there_is_none_after_its_crash() throws InterruptedException {
+        BlockingQueue<Optional<MemberId>> leaders = new LinkedBlockingQueue<>();
+        election("c").listen(leaders::add);
+        assertEquals(Optional.empty(), Caller.next(leaders));
+        Registration a = run("a", 1);
+        assertEquals(Optional.of(consort.group("a").self()), Caller.next(leaders));
+        expect("a leads");
+
+        consort.kill("a");
+
+        assertEquals(Optional.empty(), Caller.next(leaders));
+        expect("a stops");
+        a.close();
+        Registration b = run("b", 1);
+        assertEquals(Optional.of(consort.group("b").self()), Caller.next(leaders));
+        b.close();
+        assertEquals(Optional.empty(), election("b").leader());
+    }
+
+    @Test
+    void a_task_that_returns_stays_leader_and_one_that_throws_steps_down() throws InterruptedException {
+        CountDownLatch fail = new CountDownLatch(1);
+        Registration a = election("a").run(lease -> {
+            events.add("a leads");
+            fail.await();
+            throw new IOException("planted");
+        });
+        expect("a leads");
+        BlockingQueue<Lease> leases = new LinkedBlockingQueue<>();
+        Registration b = election("b").run(leases::add);
+        Caller.awaitLocks(consort.group("b"), 2);
+
+        fail.countDown();
+
+        Lease lease = Caller.next(leases);
+        Caller.awaitLocks(consort.group("b"), 2);
+        assertTrue(lease.isValid());
+        b.close();
+        assertFalse(lease.isValid());
+        expect("a leads");
+        a.close();
+    }
+
+    @Nested
+    class WithALongLease {
+
+        @RegisterExtension
+        final ConsortExtension patient =
+                ConsortExtension.withMembers(2).settings(settings -> settings.with("suspicion.timeout.ms", "600000"));
+
+        @Test
+        void a_leader_whose_node_leaves_is_told_without_waiting_for_a_timer() throws InterruptedException {
+            LeaderElection.of(patient.group("a"), "e").run(lease -> {
+                lease.onLost(why -> events.add("lost"));
+                events.add("leads");
+            });
+            expect("leads");
+            patient.stop("a");
+            // The timer would fire after 30 s.
+            assertEquals("lost", events.poll(15, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void a_task_can_withdraw_its_own_candidate() throws InterruptedException {
+        CompletableFuture<Registration> own = new CompletableFuture<>();
+        own.complete(election("a").run(lease -> {
+            own.join().close();
+            events.add("a has withdrawn");
+        }));
+        expect("a has withdrawn");
+        Caller.awaitLocks(consort.group("b"), 0);
+    }
+}

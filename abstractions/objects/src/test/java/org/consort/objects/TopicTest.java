@@ -1,0 +1,95 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.consort.database.Database;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class TopicTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private final BlockingQueue<Integer> received = new LinkedBlockingQueue<>();
+    private final CompletableFuture<Void> mayContinue = new CompletableFuture<>();
+
+    @Test
+    void all_subscribers_get_the_same_order_even_if_one_rejoins() throws InterruptedException {
+        BlockingQueue<Integer> atC = new LinkedBlockingQueue<>();
+        Topic.of(consort.group("a"), "t", Integer.class).subscribe(received::add);
+        Topic.of(consort.group("c"), "t", Integer.class).subscribe(atC::add);
+        consort.cut("c");
+        consort.awaitView("a", "b");
+        AtomicInteger numbers = new AtomicInteger();
+        Caller.onAll(consort.groups().subList(0, 2), 2, group -> () -> {
+            IntStream.range(0, 25)
+                    .forEach(i -> Topic.of(group, "t", Integer.class).publish(numbers.incrementAndGet()));
+            return 0;
+        });
+        consort.heal();
+
+        Set<Integer> seen = new HashSet<>();
+        for (int i = 0; i < 100; i++) {
+            int message = Caller.next(received);
+            assertEquals(message, Caller.next(atC));
+            assertTrue(seen.add(message));
+        }
+    }
+
+    @Test
+    void a_subscriber_that_falls_behind_its_queue_catches_up() throws InterruptedException {
+        Topic<byte[]> topic = overflowQueue();
+        mayContinue.complete(null);
+        topic.publish(new byte[] {12});
+        for (int i = 0; i <= 12; i++) {
+            assertEquals(i, Caller.next(received));
+        }
+    }
+
+    @Test
+    void a_subscriber_that_falls_behind_the_history_is_told() throws InterruptedException {
+        Topic<byte[]> topic = overflowQueue();
+        Database database = consort.group("a").get(Database.class);
+        database.compact(database.revision()).join();
+        mayContinue.complete(null);
+        topic.publish(new byte[] {12});
+
+        int expected = 0;
+        for (int message = Caller.next(received); message >= 0; message = Caller.next(received)) {
+            assertEquals(expected++, message);
+        }
+        assertTrue(expected < 12);
+        assertEquals(12, Caller.next(received));
+    }
+
+    private Topic<byte[]> overflowQueue() {
+        Topic<byte[]> topic = Topic.of(consort.group("a"), "t", byte[].class);
+        topic.subscribe(new Topic.Subscriber<>() {
+            @Override
+            public void onMessage(byte[] message) {
+                mayContinue.join();
+                received.add((int) message[0]);
+            }
+
+            @Override
+            public void missed() {
+                received.add(-1);
+            }
+        });
+        for (byte i = 0; i < 12; i++) {
+            topic.publish(ByteBuffer.allocate(1 << 20).put(i).array());
+        }
+        return topic;
+    }
+}

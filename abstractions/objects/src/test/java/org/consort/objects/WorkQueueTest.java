@@ -1,0 +1,107 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.consort.RejectedException;
+import org.consort.database.Database;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class WorkQueueTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3);
+
+    private WorkQueue<Integer> queue(String member) {
+        return WorkQueue.of(consort.group(member), "q", Integer.class);
+    }
+
+    @Test
+    void items_come_in_the_order_in_which_any_members_added_them() throws InterruptedException {
+        List<String> members = List.of("c", "a", "b");
+        IntStream.range(0, 30).forEach(i -> queue(members.get(i % 3)).add(i));
+        WorkQueue.of(consort.group("a"), "qq", Integer.class).add(-1);
+        for (int i = 0; i < 30; i++) {
+            assertEquals(
+                    i,
+                    queue(members.get(i % 2)).poll(Duration.ZERO).orElseThrow().value());
+        }
+        assertEquals(Optional.empty(), queue("a").poll(Duration.ofMillis(20)));
+        assertEquals(30, queue("a").size());
+    }
+
+    @Test
+    void competing_workers_get_each_item_once() {
+        WorkQueue<Integer> producer = queue("a");
+        Caller<?> adding =
+                Caller.start(Executors.callable(() -> IntStream.range(0, 450).forEach(producer::add)));
+        List<List<Integer>> taken = Caller.onAll(consort.groups(), 3, group -> {
+            WorkQueue<Integer> queue = WorkQueue.of(group, "q", Integer.class);
+            return () -> {
+                List<Integer> own = new ArrayList<>();
+                while (own.size() < 50) {
+                    try (var item = queue.take()) {
+                        own.add(item.value());
+                        assertTrue(item.ack());
+                    }
+                }
+                return own;
+            };
+        });
+        adding.join();
+        assertEquals(
+                IntStream.range(0, 450).boxed().toList(),
+                taken.stream().flatMap(List::stream).sorted().toList());
+        Caller.awaitRows(consort.group("a"), "objects.queues", 0);
+    }
+
+    @Test
+    void an_item_returns_if_it_is_closed_or_its_worker_crashes() throws InterruptedException {
+        queue("a").add(1);
+        queue("a").add(2);
+        queue("b").take().close();
+        var again = queue("a").take();
+        assertEquals(List.of(1, 2), List.of(again.value(), again.attempt()));
+        assertTrue(queue("b").take().ack());
+        var waiter = Caller.start(queue("c")::take);
+
+        consort.kill("a");
+
+        assertEquals(List.of(1, 3), List.of(waiter.join().value(), waiter.join().attempt()));
+    }
+
+    @Test
+    void a_paused_worker_cannot_acknowledge_or_return_what_another_has_taken() throws InterruptedException {
+        queue("a").add(1);
+        var stale = queue("c").take();
+        consort.pause("c");
+        var current = queue("b").take();
+        consort.resume("c");
+        consort.awaitView("a", "b", "c");
+
+        assertFalse(stale.ack());
+        stale.close();
+
+        assertEquals(Optional.empty(), queue("a").poll(Duration.ZERO));
+        assertTrue(current.ack());
+    }
+
+    @Test
+    void workers_drain_a_table_that_is_full() throws InterruptedException {
+        queue("a").add(1);
+        consort.group("a").get(Database.class).setQuota("objects.queues", 1).join();
+        assertThrows(RejectedException.class, () -> queue("a").add(2));
+        queue("b").take().close();
+        assertTrue(queue("b").take().ack());
+    }
+}

@@ -1,0 +1,42 @@
+package org.consort.objects.suites;
+
+import com.google.common.collect.testing.ConcurrentMapTestSuiteBuilder;
+import com.google.common.collect.testing.TestStringMapGenerator;
+import com.google.common.collect.testing.features.CollectionFeature;
+import com.google.common.collect.testing.features.CollectionSize;
+import com.google.common.collect.testing.features.MapFeature;
+import java.util.Map;
+import java.util.stream.Stream;
+import junit.framework.TestSuite;
+import org.consort.junit.ConsortExtension;
+import org.consort.objects.DistributedMap;
+import org.junit.internal.runners.JUnit38ClassRunner;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.runner.Request;
+
+/** Guava's tests of the contract of {@code ConcurrentMap} and its views. */
+class GuavaMapSuiteTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(1);
+
+    @Test
+    void the_map_is_a_concurrent_map() {
+        TestSuite suite = ConcurrentMapTestSuiteBuilder.using(new TestStringMapGenerator() {
+                    @Override
+                    protected Map<String, String> create(Map.Entry<String, String>[] entries) {
+                        Map<String, String> map =
+                                DistributedMap.of(consort.group("a"), "m", String.class, String.class);
+                        map.clear();
+                        Stream.of(entries).forEach(entry -> map.put(entry.getKey(), entry.getValue()));
+                        return map;
+                    }
+                })
+                .named("DistributedMap")
+                .withFeatures(
+                        MapFeature.GENERAL_PURPOSE, CollectionFeature.SUPPORTS_ITERATOR_REMOVE, CollectionSize.ANY)
+                .createTestSuite();
+        JUnit4Suite.run(Request.runner(new JUnit38ClassRunner(suite)), 900);
+    }
+}
