@@ -12,6 +12,10 @@
   <name>Consort :: Certificates</name>
   <description>Certificates for tests, made where they run</description>
 
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.netty</groupId>

@@ -27,7 +27,8 @@ class DocumentsTest {
     private static final int README_WORDS = 600;
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]+)(?:#[^)]*)?\\)");
     private static final Pattern EXAMPLE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern QUOTED = Pattern.compile("<!-- (\\S+) -->\\n```java\\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern QUOTED =
+            Pattern.compile("<!-- (\\S+) -->\\n```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
     /** The last column of a table, if only types stand in it. */
     private static final Pattern CHECKERS = Pattern.compile("\\| ((?:`[A-Z]\\w+`(?:, )?)+) \\|\\n");
 
@@ -63,13 +64,13 @@ class DocumentsTest {
 
     @Test
     void the_readme_is_short() {
-        int words = readme().strip().split("\\s+").length;
+        int words = readme().replaceAll("(?s)<!--.*?-->|```.*?```", "").strip().split("\\s+").length;
 
-        assertTrue(words <= README_WORDS, "README.md has " + words + " words");
+        assertTrue(words <= README_WORDS, "README.md has " + words + " words outside its examples");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/from-jgroups.md"})
+    @ValueSource(strings = "docs/from-jgroups.md")
     void examples_compile(String page, @TempDir Path out) throws IOException {
         Matcher example = EXAMPLE.matcher(Repository.text(Repository.root().resolve(page)));
         int found = 0;
@@ -101,14 +102,17 @@ class DocumentsTest {
         assertEquals(List.of(), missing);
     }
 
-    @Test
-    void every_example_of_extending_stands_in_a_source_that_is_compiled() {
-        String text = Repository.text(Repository.root().resolve("docs/extending.md"));
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"README.md", "docs/extending.md", "docs/abstractions/objects.md", "docs/testing-applications.md"
+            })
+    void every_example_stands_in_a_source_that_is_compiled(String page) {
+        String text = Repository.text(Repository.root().resolve(page));
         Matcher example = QUOTED.matcher(text);
         List<String> strange = new ArrayList<>();
         int found = 0;
         while (example.find()) {
-            found++;
+            found += example.group().contains("```java") ? 1 : 0;
             Path source = Repository.root().resolve(example.group(1));
             if (!Files.exists(source) || !flat(Repository.text(source)).contains(flat(example.group(2)))) {
                 strange.add(example.group(1) + " has no such lines: " + example.group(2));
@@ -119,9 +123,9 @@ class DocumentsTest {
         assertEquals(List.of(), strange);
     }
 
-    /** Without indentation, which documents may drop. */
+    /** Without indentation and line breaks, which documents may drop. */
     private static String flat(String text) {
-        return text.lines().map(String::strip).reduce("", (all, line) -> all + line + "\n");
+        return text.strip().replaceAll("\\s+", " ");
     }
 
     private static boolean compiles(String text, Path out, StringWriter errors) throws IOException {

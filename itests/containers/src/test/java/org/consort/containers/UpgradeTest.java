@@ -18,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** An unpacked distribution is upgraded in place, with its own home in it. */
 class UpgradeTest {
 
+    private static final String VERSION = System.getProperty("consort.version");
+
     private static final long SECONDS = 120;
 
     @TempDir
@@ -106,7 +108,7 @@ class UpgradeTest {
         Files.delete(stray);
         Await.until("no problem is left", () -> consort("status").code() == 0, () -> "see the container's log");
         assertServes("99.0.0");
-        assertFalse(bundles(installed).toString().contains("SNAPSHOT"));
+        assertFalse(bundles(installed).toString().contains(VERSION));
 
         consort("upgrade", folder.resolve("output").toString()).expect(1).says("cannot unpack");
         for (Path jar : bundles(next)) {
@@ -132,7 +134,8 @@ class UpgradeTest {
 
         consort("upgrade", next.toString()).expect(1).says("cannot install").says("restoring the old version");
 
-        assertServes("SNAPSHOT");
+        // OSGi writes 0.1.0-SNAPSHOT as 0.1.0.SNAPSHOT.
+        assertServes(VERSION.replace('-', '.'));
     }
 
     @Test
