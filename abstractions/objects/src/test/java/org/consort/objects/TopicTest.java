@@ -51,8 +51,8 @@ class TopicTest {
     void a_subscriber_that_falls_behind_its_queue_catches_up() throws InterruptedException {
         Topic<byte[]> topic = overflowQueue();
         mayContinue.complete(null);
-        topic.publish(new byte[] {12});
-        for (int i = 0; i <= 12; i++) {
+        topic.publish(new byte[] {100});
+        for (int i = 0; i <= 100; i++) {
             assertEquals(i, Caller.next(received));
         }
     }
@@ -63,14 +63,14 @@ class TopicTest {
         Database database = consort.group("a").get(Database.class);
         database.compact(database.revision()).join();
         mayContinue.complete(null);
-        topic.publish(new byte[] {12});
+        topic.publish(new byte[] {100});
 
         int expected = 0;
         for (int message = Caller.next(received); message >= 0; message = Caller.next(received)) {
             assertEquals(expected++, message);
         }
-        assertTrue(expected < 12);
-        assertEquals(12, Caller.next(received));
+        assertTrue(expected < 100);
+        assertEquals(100, Caller.next(received));
     }
 
     private Topic<byte[]> overflowQueue() {
@@ -87,8 +87,8 @@ class TopicTest {
                 received.add(-1);
             }
         });
-        for (byte i = 0; i < 12; i++) {
-            topic.publish(ByteBuffer.allocate(1 << 20).put(i).array());
+        for (byte i = 0; i < 100; i++) {
+            topic.publish(ByteBuffer.allocate(64 << 10).put(i).array());
         }
         return topic;
     }
