@@ -36,10 +36,9 @@ public final class DistributedCounter {
      *
      * @param size negative once the batch is sent, and takes no more
      */
-    private record Batch(
-            CompletableFuture<Void> previous, AtomicLong size, CompletableFuture<Outcome<Long>> valueBefore) {
+    private record Batch(CompletableFuture<?> previous, AtomicLong size, CompletableFuture<Outcome<Long>> valueBefore) {
 
-        Batch(CompletableFuture<Void> previous) {
+        Batch(CompletableFuture<?> previous) {
             this(previous, new AtomicLong(), new CompletableFuture<>());
         }
     }
@@ -95,20 +94,18 @@ public final class DistributedCounter {
     private void send(Batch batch) {
         Deadline deadline = Deadline.forRequest();
         batch.previous().join();
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        open.set(new Batch(done));
+        open.set(new Batch(batch.valueBefore()));
         long size = batch.size().getAndSet(Long.MIN_VALUE);
         try {
             Outcome<CommitResult> outcome = table.submit(Transaction.builder().add(table.name(), key, size), deadline);
             batch.valueBefore().complete(outcome.map(result -> sum(result) - size));
         } catch (RuntimeException | Error e) {
             batch.valueBefore().complete(new Outcome.Unknown<>("the increment failed: " + e, Optional.of(e)));
-        } finally {
-            done.complete(null);
         }
     }
 
-    private static long sum(CommitResult result) {
+    /** The result of a transaction whose only step is an addition. */
+    static long sum(CommitResult result) {
         return result.rows().get(0).orElseThrow().number();
     }
 

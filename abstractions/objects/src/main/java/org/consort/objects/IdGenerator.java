@@ -62,7 +62,7 @@ public final class IdGenerator {
             // After an unknown outcome, a block may stay unused.
             outcome = table.submit(Transaction.builder().add(table.name(), key, size), deadline);
         } while (outcome instanceof Outcome.Unknown && !deadline.isOver());
-        long last = outcome.orThrow().rows().get(0).orElseThrow().number();
+        long last = DistributedCounter.sum(outcome.orThrow());
         return new Block(new AtomicLong(last - size), last, size);
     }
 }
