@@ -161,7 +161,7 @@ record Table(Session session, String name, Runnable beforeSubmit) {
             public boolean hasNext() {
                 if (!page.hasNext() && from.isPresent()) {
                     KeyRange rest = new KeyRange(from.get(), range.to());
-                    List<Row> rows = session.readLocally(() -> page(rest), deadlines.get());
+                    List<Row> rows = session.readLocally(() -> page(rest, PAGE_ROWS), deadlines.get());
                     from = rows.size() < PAGE_ROWS
                             ? Optional.empty()
                             : Optional.of(rows.get(PAGE_ROWS - 1).key().next()).filter(range::contains);
@@ -180,9 +180,14 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         };
     }
 
-    private List<Row> page(KeyRange range) {
+    /** Reads the first row of a range in this node's replica. */
+    Optional<Row> first(KeyRange range, Deadline deadline) {
+        return session.readLocally(() -> page(range, 1), deadline).stream().findFirst();
+    }
+
+    private List<Row> page(KeyRange range, int limit) {
         try (DatabaseSnapshot snapshot = database().snapshot()) {
-            return snapshot.scan(name, range, PAGE_ROWS);
+            return snapshot.scan(name, range, limit);
         } catch (RejectedException e) {
             if (e.errorCode() != DatabaseError.NO_SUCH_TABLE) {
                 throw e;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A first-in, first-out queue whose items stay until a worker acknowledges them.
@@ -45,10 +47,24 @@ public final class WorkQueue<T> {
 
     private static final Codec<Claim> CLAIM = Codec.of(Claim.class);
 
+    /** One acknowledgement in so many rewrites the barrier. */
+    private static final int BARRIER_INTERVAL = 1024;
+
     private final Table table;
     private final Codec<T> codec;
     private final Key prefix;
     private final KeyRange claims;
+    private volatile @Nullable Cursor cursor;
+
+    /**
+     * No claim is, or will ever be, before this key. The database keeps deleted rows for a while, and a scan from the start would pass over thousands.
+     *
+     * <p>An item's position is the revision that its producer had seen, so an item can appear before older ones. The barrier, the row with the key
+     * {@link #prefix}, limits that: an add fails unless its producer has seen the barrier's last revision.
+     *
+     * @param member another incarnation may have the state of another history
+     */
+    private record Cursor(MemberId member, Key from) {}
 
     /**
      * The row that says who works on an item. It is separate from the item, whose value is therefore sent only once. It is written with the item and
@@ -69,8 +85,8 @@ public final class WorkQueue<T> {
         }
     }
 
-    private WorkQueue(Group group, String name, Codec<T> codec) {
-        this.table = Table.of(group, "objects.queues");
+    WorkQueue(Table table, String name, Codec<T> codec) {
+        this.table = table;
         this.codec = requireNonNull(codec, "codec");
         this.prefix = Table.prefix(name);
         this.claims = KeyRange.prefix(Table.append(prefix, new byte[] {'c'}));
@@ -83,28 +99,49 @@ public final class WorkQueue<T> {
 
     /** Returns the queue of this name. */
     public static <T> WorkQueue<T> of(Group group, String name, Codec<T> codec) {
-        return new WorkQueue<>(group, name, codec);
+        return new WorkQueue<>(Table.of(group, "objects.queues"), name, codec);
     }
 
     /** Adds an item behind all items that were added before this call, on any member. */
     public void add(T value) {
         byte[] bytes = codec.encode(requireNonNull(value, "value"));
-        // After this read, the revision is greater than the position of every item whose add has completed.
         Deadline deadline = Deadline.forRequest();
-        var unused = table.read(prefix, deadline).orThrow();
-        UUID unique = UUID.randomUUID();
-        byte[] position = ByteBuffer.allocate(3 * Long.BYTES)
-                .putLong(table.database().revision())
-                .putLong(unique.getMostSignificantBits())
-                .putLong(unique.getLeastSignificantBits())
-                .array();
-        Key claimKey = Table.append(claims.from(), position);
-        table.submit(
-                        Transaction.builder()
-                                .put(table.name(), claimKey, Claim.free(0))
-                                .put(table.name(), itemKey(claimKey), bytes),
-                        deadline)
-                .orThrow();
+        Transaction.Builder steps;
+        do {
+            // After this read, the revision is greater than the position of every item whose add has completed.
+            Optional<Row> barrier = table.read(prefix, deadline).orThrow();
+            steps = barrier.isPresent()
+                    ? Transaction.builder()
+                            .ifRevision(table.name(), prefix, barrier.get().revision())
+                    : Transaction.builder().ifAbsent(table.name(), prefix).put(table.name(), prefix, new byte[0]);
+            Key claimKey = claimKey(table.database().revision(), UUID.randomUUID());
+            steps.put(table.name(), claimKey, Claim.free(0)).put(table.name(), itemKey(claimKey), bytes);
+        } while (!table.tryCommit(steps, deadline));
+    }
+
+    private Key claimKey(long revision, UUID unique) {
+        return Table.append(
+                claims.from(),
+                ByteBuffer.allocate(3 * Long.BYTES)
+                        .putLong(revision)
+                        .putLong(unique.getMostSignificantBits())
+                        .putLong(unique.getLeastSignificantBits())
+                        .array());
+    }
+
+    /** Reads the claims of this node's replica, and advances the cursor. */
+    private Iterator<Row> scanClaims(Deadline deadline) {
+        MemberId self = table.session().group().self();
+        Cursor last = cursor;
+        Key from = last != null && last.member().equals(self) ? last.from() : claims.from();
+        // The barrier first: the scan then sees every item that is positioned before it.
+        Key limit = claimKey(table.get(prefix, deadline).map(Row::revision).orElse(0L), new UUID(0, 0));
+        Optional<Row> first = table.first(new KeyRange(from, claims.to()), deadline);
+        cursor = new Cursor(
+                self,
+                first.map(Row::key).filter(key -> key.compareTo(limit) < 0).orElse(limit));
+        return first.map(row -> table.rows(new KeyRange(row.key(), claims.to()), () -> deadline))
+                .orElse(Collections.emptyIterator());
     }
 
     /** Takes the first item that no worker has. Waits for as long as it takes. */
@@ -143,7 +180,7 @@ public final class WorkQueue<T> {
     }
 
     private Optional<Item> claimFirst(Deadline deadline) {
-        Iterator<Row> rows = table.rows(claims, () -> deadline);
+        Iterator<Row> rows = scanClaims(deadline);
         while (rows.hasNext() && !deadline.isOver()) {
             Row row = rows.next();
             Claim last = CLAIM.decode(Table.bytes(row));
@@ -153,7 +190,7 @@ public final class WorkQueue<T> {
                     return item;
                 }
                 // Another member was faster, and may have taken more items since this page was read.
-                rows = table.rows(claims, () -> deadline);
+                rows = scanClaims(deadline);
             }
         }
         return Optional.empty();
@@ -237,6 +274,9 @@ public final class WorkQueue<T> {
                 Transaction.Builder removal = ifClaimed(claimKey, claim)
                         .delete(table.name(), claimKey)
                         .delete(table.name(), row.key());
+                if (claim.nonce() % BARRIER_INTERVAL == 0) {
+                    removal.put(table.name(), prefix, new byte[0]);
+                }
                 if (table.tryCommit(removal, Deadline.forRequest())) {
                     isAcknowledged = true;
                 }

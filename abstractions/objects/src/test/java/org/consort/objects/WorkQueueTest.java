@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.consort.RejectedException;
 import org.consort.database.Database;
@@ -62,7 +63,26 @@ class WorkQueueTest {
         assertEquals(
                 IntStream.range(0, 450).boxed().toList(),
                 taken.stream().flatMap(List::stream).sorted().toList());
-        Caller.awaitRows(consort.group("a"), "objects.queues", 0);
+        Caller.awaitRows(consort.group("a"), "objects.queues", 1);
+    }
+
+    @Test
+    void a_worker_does_not_skip_an_item_whose_producer_was_slow() throws InterruptedException {
+        WorkQueue<Integer> worker = queue("a");
+        worker.add(1);
+        Database database = consort.group("a").get(Database.class);
+        AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
+        Table slow = new Table(Session.of(consort.group("b")), "objects.queues", () -> {
+            if (isFirstAttempt.getAndSet(false)) {
+                // The item has its position. Meanwhile, the barrier moves, and the worker's cursor follows it.
+                database.put("objects.queues", Table.prefix("q"), new byte[0]).join();
+                Caller.start(() -> worker.take().ack()
+                                && worker.poll(Duration.ZERO).isEmpty())
+                        .join();
+            }
+        });
+        new WorkQueue<>(slow, "q", Codec.of(Integer.class)).add(2);
+        assertEquals(2, worker.poll(Duration.ZERO).orElseThrow().value());
     }
 
     @Test
