@@ -1,12 +1,15 @@
 package org.consort;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * A named set of members that share one log. Every member delivers the same entries in the same order, and views are entries of that order,
- * too.
+ * too. Members can also send each other {@linkplain Messenger direct messages}.
  *
  * <p>All methods may be called from any thread, and none blocks unless it says so. Futures of a group and of its models complete on the
  * group's callback thread, which also calls the listeners; a future that fails may be complete when the call returns. Never wait for such a
@@ -17,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with {@link Outcome.Reason#NOT_A_MEMBER}: wait for
  * {@link #joined} first.
  */
-public interface Group {
+public interface Group extends Messenger {
 
     /** The state of a node in a group. */
     enum State {
@@ -88,6 +91,41 @@ public interface Group {
      * @throws IllegalArgumentException if the id is invalid
      */
     CompletableFuture<Receipt> submit(ByteBuffer payload, String id);
+
+    /**
+     * Returns the messenger for the direct messages of a subject. Each subject has its own receiver, so independent parts of an application can
+     * share a group. There is nothing to create or to close. Names that begin with {@code consort.} are reserved.
+     *
+     * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}
+     * @throws IllegalArgumentException if the name is invalid
+     */
+    Messenger subject(String name);
+
+    @Override
+    default Registration receive(Consumer<DirectMessage> receiver) {
+        return subject(DEFAULT_SUBJECT).receive(receiver);
+    }
+
+    @Override
+    default Recipient to(MemberId member) {
+        return subject(DEFAULT_SUBJECT).to(member);
+    }
+
+    @Override
+    default CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> ask(
+            Collection<MemberId> members, ByteBuffer payload, Duration timeout) {
+        return subject(DEFAULT_SUBJECT).ask(members, payload, timeout);
+    }
+
+    @Override
+    default CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout) {
+        return subject(DEFAULT_SUBJECT).askAll(payload, timeout);
+    }
+
+    @Override
+    default CompletableFuture<ByteBuffer> askAny(ByteBuffer payload, Duration timeout) {
+        return subject(DEFAULT_SUBJECT).askAny(payload, timeout);
+    }
 
     /**
      * Waits until reads of this member's state are linearizable. Completes when this member has delivered everything that the group had

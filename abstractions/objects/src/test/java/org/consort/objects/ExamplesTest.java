@@ -1,15 +1,21 @@
 package org.consort.objects;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.consort.Group;
+import org.consort.Member;
+import org.consort.Outcome;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +80,23 @@ class ExamplesTest {
         IdGenerator orders = IdGenerator.of(group, "orders");
         long id = orders.next();
         assertEquals(1, id);
+    }
+
+    @Test
+    void ask_one_or_all_members() {
+        Duration timeout = Duration.ofSeconds(30);
+        Member member = group.view().member("b").orElseThrow();
+        group.receive(request -> request.reply(UTF_8.encode("load " + load())));
+        ByteBuffer one = group.to(member).ask(UTF_8.encode("load?"), timeout).join();
+        var all = group.askAll(UTF_8.encode("load?"), timeout).join();
+        assertEquals("load 7", UTF_8.decode(one).toString());
+        assertEquals(
+                List.of(false, true, false),
+                all.values().stream().map(Outcome::isDone).toList());
+    }
+
+    private static int load() {
+        return 7;
     }
 
     @Test

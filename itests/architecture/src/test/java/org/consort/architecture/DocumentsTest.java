@@ -104,7 +104,12 @@ class DocumentsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"README.md", "docs/extending.md", "docs/abstractions/objects.md", "docs/testing-applications.md"
+            strings = {
+                "README.md",
+                "docs/extending.md",
+                "docs/abstractions/objects.md",
+                "docs/testing-applications.md",
+                "docs/messages.md"
             })
     void every_example_stands_in_a_source_that_is_compiled(String page) {
         String text = Repository.text(Repository.root().resolve(page));

@@ -33,6 +33,7 @@ class HostStructureTest {
                     ".log",
                     ".storage",
                     ".peers",
+                    ".direct",
                     ".epochs",
                     ".state",
                     ".ordering",

@@ -13,6 +13,7 @@ import org.consort.control.machine.ControlFactory;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ByVotes;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.ClusterSim.SeedLists;
@@ -23,6 +24,7 @@ import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.SurvivalPolicy;
 import org.consort.testkit.sim.TestedProtocol;
+import org.consort.testkit.sim.Trace;
 
 /** Runs of the quorum protocol by seed: bare machines, or whole nodes with the models that come with Consort. */
 public enum QuorumRuns implements Runs {
@@ -158,6 +160,12 @@ public enum QuorumRuns implements Runs {
     @Override
     public SimResult run(long seed) {
         return level.run(schedules.apply(seed));
+    }
+
+    /** Runs whole nodes with an application at each. */
+    SimResult run(long seed, Application application) {
+        return ClusterSim.runOnce(
+                ((SimulationLevel.Whole) level).plan(), schedules.apply(seed), Trace.none(), application);
     }
 
     @Override

@@ -8,15 +8,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.consort.Delivery;
+import org.consort.DirectMessage;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.Group.State;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
+import org.consort.Messenger;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
@@ -28,6 +32,8 @@ import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.RejoinBackoff;
+import org.consort.host.direct.DirectMessages;
+import org.consort.host.direct.GroupMessenger;
 import org.consort.host.member.LocalMember;
 import org.consort.host.member.MemberChannelHandler;
 import org.consort.host.metrics.GroupCounters.Count;
@@ -52,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * The {@link Group} that users hold. It outlives the incarnations of this node's member. Any thread; what members
  * report comes from the group's thread.
  */
-final class HostedGroup implements Group, LocalMember.Owner {
+final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
 
@@ -69,6 +75,9 @@ final class HostedGroup implements Group, LocalMember.Owner {
 
     private final CompletableFuture<Void> left;
 
+    private final Map<String, Consumer<DirectMessage>> receivers = new ConcurrentHashMap<>();
+    private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
+    private final AtomicInteger turns = new AtomicInteger();
     private volatile @Nullable LocalMember local;
 
     private final StackRequests stackRequests = new StackRequests(
@@ -360,7 +369,34 @@ final class HostedGroup implements Group, LocalMember.Owner {
         return of == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : ValueFuture.of(of.readPoint());
     }
 
-    private Outcome.Failure<?> notAMember() {
+    @Override
+    public Messenger subject(String name) {
+        return name.equals(DEFAULT_SUBJECT) ? defaultSubject : new GroupMessenger(this, name);
+    }
+
+    @Override
+    public Map<String, Consumer<DirectMessage>> receivers() {
+        return receivers;
+    }
+
+    @Override
+    public @Nullable DirectMessages directMessages() {
+        LocalMember of = local;
+        return of == null ? null : of.direct();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> future() {
+        return callbacks().future();
+    }
+
+    @Override
+    public int nextTurn() {
+        return turns.getAndIncrement();
+    }
+
+    @Override
+    public Outcome.Failure<?> notAMember() {
         return !status.hasJoined()
                 ? Model.notJoined(this)
                 : new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, stateDetail());

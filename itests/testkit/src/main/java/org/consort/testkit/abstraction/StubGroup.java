@@ -9,6 +9,7 @@ import org.consort.Force;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
+import org.consort.Messenger;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
@@ -101,6 +102,13 @@ public final class StubGroup implements Group {
     @Override
     public CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack, Force force) {
         return changeStack(stack);
+    }
+
+    /** Throws {@link UnsupportedOperationException}: test direct messages in a simulation of whole nodes. */
+    @Override
+    public Messenger subject(String name) {
+        throw new UnsupportedOperationException(
+                "this group has no network: test direct messages with ClusterSim or ConsortExtension");
     }
 
     @Override

@@ -22,6 +22,7 @@ import org.consort.spi.Settings;
  * @param found when this node may found the group
  * @param foundQuorum how many nodes must have met before one founds the group, where seeds are looked up; else 0
  * @param abstractions names of the the group's models; empty for all that are installed
+ * @param directInline whether direct messages are delivered on the group's thread
  * @param security what protects the group's links
  */
 public record HostSettings(
@@ -32,6 +33,7 @@ public record HostSettings(
         Found found,
         int foundQuorum,
         List<String> abstractions,
+        boolean directInline,
         SecuritySettings security) {
 
     /** The smallest {@code transfer.window.bytes}. */
@@ -69,6 +71,7 @@ public record HostSettings(
             "found",
             "found.quorum",
             "abstractions",
+            "direct.inline",
             "workers");
 
     /** When a node may found a group. */
@@ -139,6 +142,7 @@ public record HostSettings(
                 found,
                 foundQuorum(settings, group, found),
                 list(settings.text("abstractions", "")),
+                settings.flag("direct.inline", false),
                 SecuritySettings.of(settings));
     }
 

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.consort.Delivery;
+import org.consort.DirectMessage;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.Member;
@@ -21,6 +23,7 @@ import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.direct.DirectMessages;
 import org.consort.host.discovery.GroupSearch;
 import org.consort.host.epochs.EpochListener;
 import org.consort.host.epochs.Epochs;
@@ -110,6 +113,9 @@ public final class LocalMember {
         /** The state that an earlier incarnation may have retained. */
         RetainedState retained();
 
+        /** The receivers of direct messages, by subject. */
+        Map<String, Consumer<DirectMessage>> receivers();
+
         /** The configured seeds. */
         List<String> seeds();
 
@@ -145,6 +151,7 @@ public final class LocalMember {
     private final Backpressure backpressure;
     private final OrderingWatchdog orderingWatchdog;
     private final MemberModels models;
+    private final DirectMessages direct;
     private final GroupSearch search;
     private final Membership membership;
     private final Heartbeats heartbeats;
@@ -191,6 +198,7 @@ public final class LocalMember {
         peers = new Peers(path, context.self(), timing.suspicionNanos(), silence);
         paths = new NetworkPaths(context, peers, upcalls, path);
         sender = new FrameSender(peers, timing.suspicionNanos());
+        direct = new DirectMessages(context, peers, sender, owner.receivers());
         detector = new FailureDetector(context, peers, sender, silence);
 
         // The log, and the protocols that order it.
@@ -279,7 +287,7 @@ public final class LocalMember {
         membership.subscribe(retention);
         membership.subscribe(
                 sponsor, statistics, admission, merge, crashReports, cleanup, driver, reads, divergenceRecorder, votes);
-        membership.subscribe(reporter, stackChange, heartbeats, protocolUpdate);
+        membership.subscribe(direct, reporter, stackChange, heartbeats, protocolUpdate);
     }
 
     private void routeJoinFrames() {
@@ -305,6 +313,7 @@ public final class LocalMember {
 
     private void routeMemberFrames() {
         frames.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> heartbeat(from, Heartbeat.read(in), now));
+        frames.fromPeer(FrameKind.DIRECT, direct::receive);
         frames.fromPeer(FrameKind.SUSPECT, detector::notice);
         frames.fromPeer(FrameKind.PAUSE, (from, in, now) -> detector.pauseAnnounced(from, in.getLong(), now));
         frames.fromPeer(FrameKind.AWAY, transportUpdate::announced);
@@ -365,6 +374,11 @@ public final class LocalMember {
     /** Where the application submits its messages. Any thread. */
     public SubmissionQueue submissions() {
         return submissions;
+    }
+
+    /** Any thread. */
+    public DirectMessages direct() {
+        return direct;
     }
 
     /** Any thread. */
@@ -502,6 +516,7 @@ public final class LocalMember {
         retention.close();
         stackChange.giveUp(why);
         reads.close(why);
+        direct.close(why);
         forcedChange.close();
         driver.close();
         epochs.close();
@@ -543,6 +558,7 @@ public final class LocalMember {
             storage.burstEnd(state, now);
             reads.completeReady();
             sponsor.burstEnd();
+            direct.burstEnd(now);
             if (context.phase() == Phase.MEMBER) {
                 backpressure.check(now);
             }
@@ -560,12 +576,13 @@ public final class LocalMember {
             recovery.deadline(now);
             models.deadline(now);
             pacer.deadline();
+            direct.deadline(now);
         }
 
         @Override
         public long nextDeadlineNanos() {
             long next = Math.min(models.timers().next(), epochs.nextDeadlineNanos());
-            next = Math.min(next, pacer.nextDeadlineNanos());
+            next = Math.min(next, Math.min(pacer.nextDeadlineNanos(), direct.nextDeadlineNanos()));
             return Math.min(next, Math.min(recovery.nextDeadlineNanos(), stackChange.nextDeadlineNanos()));
         }
 
@@ -578,6 +595,7 @@ public final class LocalMember {
             storage.tick(now);
             recovery.tick(now, joiner.receiver().map(StateReceiver::readySinceNanos));
             reads.tick(now);
+            direct.tick();
             crashReports.tick(now);
             forcedChange.tick(now);
             if (context.phase() == Phase.JOINING) {

@@ -69,6 +69,11 @@ public final class FrameSender {
         return offer;
     }
 
+    /** Sends a frame of direct messages, after the host frames that are waiting; false if it has to be sent again. */
+    public boolean direct(MemberId to, Frame filled, long nowNanos) {
+        return protocol(to, peers.pathTo(to), filled, nowNanos) == Offer.ACCEPTED;
+    }
+
     /** Sends what waits for room; true if nothing is left. */
     public boolean flush(Peer peer, long nowNanos) {
         while (!peer.outbox.isEmpty()) {

@@ -47,6 +47,9 @@ public final class Peer {
     /** The host's frames that wait for room on the link to it. */
     public final Outbox outbox = new Outbox();
 
+    /** It has sent direct messages before it was in this member's view. */
+    public boolean sentDirectEarly;
+
     /** The epoch that it is known to be in, at least. */
     public long epoch;
 

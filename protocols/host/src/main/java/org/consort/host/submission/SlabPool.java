@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lends slabs of one size, and limits how many are lent and not settled. A slab comes back when its last holder releases it. Thread-safe.
  */
-final class SlabPool {
+public final class SlabPool {
 
-    static final int SLAB_BYTES = Block.LIMIT_BYTES;
+    public static final int SLAB_BYTES = Block.LIMIT_BYTES;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<ByteBuffer> idle = new ArrayDeque<>();
     private final int limit;
     private int lent;
 
-    SlabPool(long limitBytes) {
+    public SlabPool(long limitBytes) {
         limit = (int) Math.max(4, limitBytes / SLAB_BYTES);
     }
 
     /** A slab, held once; none if all are lent. */
     @Nullable
-    Loan lend() {
+    public Loan lend() {
         lock.lock();
         try {
             if (lent == limit) {
@@ -52,8 +52,8 @@ final class SlabPool {
     }
 
     /** One slab that was lent. */
-    final class Loan {
-        final Slab slab;
+    public final class Loan {
+        public final Slab slab;
         private boolean counts = true;
 
         private Loan(ByteBuffer memory) {

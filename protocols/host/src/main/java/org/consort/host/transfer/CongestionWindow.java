@@ -1,7 +1,7 @@
 package org.consort.host.transfer;
 
 /**
- * How many bytes of a transfer may be in the network. The transfer shares its path with heartbeats and protocol frames, which wait behind
+ * How many bytes of a state transfer, or of direct messages, may be in the network. The transfer shares its path with heartbeats and protocol frames, which wait behind
  * whatever it has queued. So the window is what the path delivers in one round trip plus 25 ms. It follows the delay, as in TCP Vegas.
  *
  * <p>One chunk at a time is timed. A single late answer does not shrink the window, because a process may just have paused. Only a queue
@@ -10,7 +10,7 @@ package org.consort.host.transfer;
  * <p>A transfer that gives way to a busy group never catches up with it. So it may queue for 100 ms while it is less than twice as fast as
  * the log grows. Group's thread.
  */
-final class CongestionWindow {
+public final class CongestionWindow {
 
     private static final long LEAST_BYTES = 1 << 14;
     private static final long FIRST_BYTES = 1 << 15;
@@ -33,16 +33,16 @@ final class CongestionWindow {
     private long lateTripNanos;
     private long lateBytes;
 
-    CongestionWindow(long mostBytes) {
+    public CongestionWindow(long mostBytes) {
         this.mostBytes = mostBytes;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** The size of a chunk: a link sends nothing else until a whole one is out. */
-    int chunkBytes() {
+    public int chunkBytes() {
         return (int) Math.min(RingBuffer.PIECE_BYTES, Long.highestOneBit(Math.max(FIRST_BYTES, bytes) / CHUNKS));
     }
 
@@ -51,7 +51,7 @@ final class CongestionWindow {
      *
      * @param logBytes how much the group has ordered since the transfer began
      */
-    void sent(long offset, long inFlightBytes, long logBytes, long nowNanos) {
+    public void sent(long offset, long inFlightBytes, long logBytes, long nowNanos) {
         if (timedOffset == NONE) {
             timedOffset = offset;
             timedNanos = nowNanos;
@@ -61,12 +61,12 @@ final class CongestionWindow {
     }
 
     /** Chunks were lost, so the answer to the timed one says nothing about the path. */
-    void lost() {
+    public void lost() {
         timedOffset = NONE;
     }
 
-    /** The joiner has received everything below an offset. */
-    void received(long offset, long logBytes, long nowNanos) {
+    /** The other end has received everything below an offset. */
+    public void received(long offset, long logBytes, long nowNanos) {
         if (offset < timedOffset) {
             return;
         }

@@ -73,6 +73,9 @@ public final class FrameKind {
     /** The sender has failed and ends: [text reason]. Only for operators: no decision depends on it. */
     public static final int FAILURE = 42;
 
+    /** A part of the stream of direct messages, or an acknowledgement: see {@code direct.ReliableLink}. */
+    public static final int DIRECT = 20;
+
     /** Bytes before the body. */
     public static final int HEADER = Byte.BYTES + Integer.BYTES;
 

@@ -1,0 +1,33 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Direct messages between whole nodes that crash, pause and are cut off, while links break and the stack, the transport and its bundle change. */
+class DirectMessagesTest {
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRANSPORTS", "GUARDED", "REPLACED", "FORCED", "DURABLE"})
+    void messages_arrive_in_order_and_every_call_ends_with_a_true_outcome(QuorumRuns runs) {
+        long seeds = Long.getLong("consort.direct", 8);
+        long fresh = System.currentTimeMillis() << 10;
+        System.out.println("direct messages: fresh seeds from " + fresh);
+        Map<String, Integer> outcomes = new TreeMap<>();
+        LongStream.concat(LongStream.rangeClosed(1, seeds), LongStream.range(fresh, fresh + seeds / 4))
+                .forEach(seed -> {
+                    DirectMessagesWorkload workload = new DirectMessagesWorkload(seed);
+                    runs.run(seed, workload).orThrow("DirectMessagesTest, " + runs + ", seed " + seed);
+                    assertEquals(Optional.empty(), workload.violation(), "seed " + seed);
+                    workload.count(outcomes);
+                });
+        System.out.println("direct messages: " + runs + " " + outcomes);
+        assertEquals(Set.of("Done", "NotExecuted", "Rejected", "Unknown"), outcomes.keySet());
+    }
+}

@@ -1,0 +1,220 @@
+package org.consort.host.direct;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.consort.DirectMessage;
+import org.consort.Member;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.Outcome.Reason;
+import org.consort.OutcomeUnknownException;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.peers.FrameSender;
+import org.consort.host.peers.Peer;
+import org.consort.host.peers.Peers;
+import org.consort.host.submission.SlabPool;
+import org.consort.host.wire.FrameKind;
+import org.consort.spi.ByteReader;
+import org.consort.spi.Frame;
+
+/**
+ * The direct messages of one member: a session with each member of the view, and the timeouts of requests. It must learn of a view before the
+ * application does. Group's thread, unless a method says otherwise.
+ */
+public final class DirectMessages implements MembershipListener {
+
+    private static final long POOL_BYTES = 2 * RecordType.WINDOW_BYTES;
+
+    private final MemberContext context;
+    private final Peers peers;
+    private final FrameSender sender;
+    private final NavigableSet<PendingCall<?>> deadlines = new ConcurrentSkipListSet<>(PendingCall.BY_DEADLINE);
+    private final PeerSession.Shared shared;
+    private final Frame frame = new Frame();
+
+    /** Frames from this member to itself. */
+    private final Queue<ByteBuffer> loopback = new ArrayDeque<>();
+
+    /** In the order of the view. Empty while this member is not in it. */
+    private volatile Map<MemberId, PeerSession> sessions = Map.of();
+
+    /** False until the first message, so that a group without direct messages does not pay for them. */
+    private volatile boolean isUsed;
+
+    /** Whether the sessions are about to be flushed anyway. */
+    private boolean isDelivering;
+
+    /** @param receivers by subject; the application changes the map */
+    public DirectMessages(
+            MemberContext context, Peers peers, FrameSender sender, Map<String, Consumer<DirectMessage>> receivers) {
+        this.context = context;
+        this.peers = peers;
+        this.sender = sender;
+        Executor delivery = context.settings().directInline()
+                ? Runnable::run
+                : context.executors().callbacks()::complete;
+        this.shared =
+                new PeerSession.Shared(context, receivers, new SlabPool(POOL_BYTES), delivery, deadlines, this::wake);
+    }
+
+    // ---- any thread
+
+    /** Empty while this member is not in the view. */
+    Map<MemberId, PeerSession> sessions() {
+        return sessions;
+    }
+
+    long now() {
+        return context.now();
+    }
+
+    private void wake() {
+        if (!isUsed) {
+            isUsed = true;
+        }
+        if (context.executor().isCurrent() && isDelivering) {
+            return;
+        }
+        try {
+            context.executor().wake();
+        } catch (RejectedExecutionException e) {
+            // The transport is closed, so this member is about to end. That completes all calls.
+        }
+    }
+
+    // ---- the membership
+
+    @Override
+    public void joined(View view, Arrival how) {
+        enter(view);
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        enter(view);
+    }
+
+    @Override
+    public void epochBegan(View view, Cause cause) {
+        enter(view);
+    }
+
+    private void enter(View view) {
+        Map<MemberId, PeerSession> before = sessions;
+        Map<MemberId, PeerSession> next = new LinkedHashMap<>();
+        for (Member member : view.members()) {
+            PeerSession session = before.get(member.id());
+            next.put(member.id(), session != null ? session : open(member.id()));
+        }
+        sessions = next;
+        before.forEach((id, session) -> {
+            if (!next.containsKey(id)) {
+                session.close(
+                        new Outcome.NotExecuted<>(Reason.NO_SUCH_TARGET, id + " has left the view"), shared.delivery());
+            }
+        });
+    }
+
+    private PeerSession open(MemberId member) {
+        if (member.equals(context.self())) {
+            return new PeerSession(member, shared, this::loop);
+        }
+        PeerSession session = new PeerSession(member, shared, filled -> sender.direct(member, filled, context.now()));
+        Peer peer = peers.find(member);
+        if (peer != null && peer.sentDirectEarly) {
+            session.link.missedStart();
+        }
+        return session;
+    }
+
+    private boolean loop(Frame filled) {
+        ByteBuffer copy = ByteBuffer.allocate(filled.length());
+        filled.writeTo(copy);
+        loopback.add(copy.position(FrameKind.HEADER));
+        wake();
+        return true;
+    }
+
+    /** This member has ended. Another thread calls this if the group's thread is gone. */
+    public void close(String why) {
+        Collection<PeerSession> open = sessions.values();
+        sessions = Map.of();
+        Outcome.NotExecuted<?> failure =
+                new Outcome.NotExecuted<>(Reason.NOT_A_MEMBER, "this node is out of the group: " + why);
+        open.forEach(session -> session.close(failure, context.executors().callbacks()::complete));
+    }
+
+    // ---- the duty cycle
+
+    /** Handles the body of a frame. */
+    public void receive(Peer from, ByteReader body, long nowNanos) {
+        isUsed = true;
+        PeerSession session = sessions.get(from.id);
+        if (session == null) {
+            from.sentDirectEarly = true;
+        } else {
+            session.link.receive(body, nowNanos);
+        }
+    }
+
+    /** Delivers what has arrived, and sends what waits. */
+    public void burstEnd(long nowNanos) {
+        if (!isUsed) {
+            return;
+        }
+        PeerSession own = sessions.get(context.self());
+        while (own != null && !loopback.isEmpty()) {
+            own.link.receive(ByteReader.of(loopback.remove()), nowNanos);
+        }
+        isDelivering = true;
+        try {
+            sessions.values().forEach(PeerSession::startDelivery);
+        } finally {
+            isDelivering = false;
+        }
+        for (PeerSession session : sessions.values()) {
+            session.link.flush(frame, nowNanos);
+        }
+    }
+
+    public void tick() {
+        if (isUsed) {
+            sessions.values().forEach(session -> session.link.tick());
+        }
+    }
+
+    /** Ends the requests whose time is over. */
+    public void deadline(long nowNanos) {
+        for (PendingCall<?> request : deadlines) {
+            if (request.deadlineNanos > nowNanos) {
+                return;
+            }
+            deadlines.remove(request);
+            shared.delivery()
+                    .execute(
+                            () -> request.future.completeExceptionally(
+                                    new OutcomeUnknownException(
+                                            request.to
+                                                    + " has not replied within the timeout: it is slow or unreachable, or its receiver does not call reply()")));
+        }
+    }
+
+    public long nextDeadlineNanos() {
+        Iterator<PendingCall<?>> earliest = isUsed ? deadlines.iterator() : Collections.emptyIterator();
+        return earliest.hasNext() ? earliest.next().deadlineNanos : Long.MAX_VALUE;
+    }
+}

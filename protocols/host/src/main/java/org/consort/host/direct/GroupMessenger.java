@@ -1,0 +1,199 @@
+package org.consort.host.direct;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.consort.DirectMessage;
+import org.consort.MemberId;
+import org.consort.Messenger;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.Outcome.Reason;
+import org.consort.Recipient;
+import org.consort.Registration;
+import org.consort.spi.ValueFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Messenger} of one subject. It outlives the incarnations of this node's member. Any thread. */
+public final class GroupMessenger implements Messenger {
+
+    private static final Duration LONGEST_TIMEOUT = Duration.ofDays(10_000);
+
+    /** The group that the messenger belongs to. */
+    public interface Owner {
+
+        /** The receivers of all subjects, in a concurrent map. */
+        Map<String, Consumer<DirectMessage>> receivers();
+
+        /** Those of the current member; null between two incarnations. */
+        @Nullable
+        DirectMessages directMessages();
+
+        /** The failure of a call while this node is not in the group. */
+        Outcome.Failure<?> notAMember();
+
+        /** Creates a future that callbacks can't wait for. */
+        <T> CompletableFuture<T> future();
+
+        /** Returns the next value of a counter. */
+        int nextTurn();
+    }
+
+    private final Owner owner;
+    private final String subject;
+    private final byte[] subjectBytes;
+
+    /** @throws IllegalArgumentException if the subject is invalid */
+    public GroupMessenger(Owner owner, String subject) {
+        this.owner = owner;
+        this.subject = Messenger.checkSubject(subject);
+        this.subjectBytes = subject.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    @Override
+    public Registration receive(Consumer<DirectMessage> receiver) {
+        // An object of its own, so that closing this registration again does not remove a later one of the same
+        // receiver.
+        Consumer<DirectMessage> registered = requireNonNull(receiver, "receiver")::accept;
+        if (owner.receivers().putIfAbsent(subject, registered) != null) {
+            throw new IllegalStateException(
+                    "the subject '" + subject
+                            + "' has a receiver on this node already: close its registration, or use another subject with group.subject(name)");
+        }
+        return () -> owner.receivers().remove(subject, registered);
+    }
+
+    @Override
+    public Recipient to(MemberId member) {
+        requireNonNull(member, "member");
+        return new Recipient() {
+            @Override
+            public CompletableFuture<Void> send(ByteBuffer payload) {
+                requireNonNull(payload, "payload");
+                return call(member, session -> session.send(subjectBytes, payload));
+            }
+
+            @Override
+            public CompletableFuture<ByteBuffer> ask(ByteBuffer payload, Duration timeout) {
+                return askOne(member, requireNonNull(payload, "payload"), deadline(timeout));
+            }
+        };
+    }
+
+    @Override
+    public CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout) {
+        return ask(sessions().keySet(), payload, timeout);
+    }
+
+    @Override
+    public CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> ask(
+            Collection<MemberId> members, ByteBuffer payload, Duration timeout) {
+        requireNonNull(payload, "payload");
+        long deadlineNanos = deadline(timeout);
+        List<MemberId> asked = List.copyOf(members);
+        if (sessions().isEmpty()) {
+            return ValueFuture.failed(owner.notAMember());
+        }
+        Map<MemberId, CompletableFuture<Outcome<ByteBuffer>>> calls = new LinkedHashMap<>();
+        asked.forEach(member -> calls.computeIfAbsent(member, to -> Outcome.of(askOne(to, payload, deadlineNanos))));
+        CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> result = owner.future();
+        var unused = CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> {
+                    Map<MemberId, Outcome<ByteBuffer>> outcomes = new LinkedHashMap<>();
+                    calls.forEach((member, call) -> outcomes.put(member, call.join()));
+                    result.complete(Collections.unmodifiableMap(outcomes));
+                });
+        calls.values().forEach(call -> cancelWith(result, call));
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<ByteBuffer> askAny(ByteBuffer payload, Duration timeout) {
+        long deadlineNanos = deadline(timeout);
+        ByteBuffer copy = ByteBuffer.allocate(payload.remaining())
+                .put(payload.duplicate())
+                .flip();
+        List<MemberId> members = new ArrayList<>(sessions().keySet());
+        if (members.isEmpty()) {
+            return ValueFuture.failed(owner.notAMember());
+        }
+        Collections.rotate(members, owner.nextTurn());
+        CompletableFuture<ByteBuffer> result = owner.future();
+        askInTurn(members, member -> askOne(member, copy, deadlineNanos), result, null);
+        return result;
+    }
+
+    /** @param earlier the failure to report if no member executes the request; one that is worth a retry takes precedence */
+    private static void askInTurn(
+            List<MemberId> members,
+            Function<MemberId, CompletableFuture<ByteBuffer>> ask,
+            CompletableFuture<ByteBuffer> result,
+            @Nullable NotExecutedException earlier) {
+        CompletableFuture<ByteBuffer> call = ask.apply(members.get(0));
+        cancelWith(result, call);
+        var unused = call.whenComplete((reply, failure) -> {
+            if (failure == null) {
+                result.complete(reply);
+            } else if (failure instanceof NotExecutedException no && !result.isDone()) {
+                NotExecutedException reported = earlier != null && earlier.isRetryable() ? earlier : no;
+                if (members.size() == 1) {
+                    result.completeExceptionally(reported);
+                } else {
+                    askInTurn(members.subList(1, members.size()), ask, result, reported);
+                }
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private static void cancelWith(CompletableFuture<?> result, CompletableFuture<?> call) {
+        var unused = result.handle((value, failure) -> call.isDone() || call.cancel(false));
+    }
+
+    private CompletableFuture<ByteBuffer> askOne(MemberId member, ByteBuffer payload, long deadlineNanos) {
+        return call(member, session -> session.ask(subjectBytes, payload, deadlineNanos));
+    }
+
+    private <T> CompletableFuture<T> call(MemberId member, Function<PeerSession, CompletableFuture<T>> action) {
+        Map<MemberId, PeerSession> sessions = sessions();
+        PeerSession session = sessions.get(member);
+        if (session != null) {
+            return action.apply(session);
+        }
+        return ValueFuture.failed(
+                sessions.isEmpty()
+                        ? owner.notAMember()
+                        : new Outcome.NotExecuted<>(
+                                Reason.NO_SUCH_TARGET,
+                                member + " is not in the view " + sessions.keySet()
+                                        + ": take members from group.view(); a node that has rejoined has a new ID"));
+    }
+
+    private Map<MemberId, PeerSession> sessions() {
+        DirectMessages direct = owner.directMessages();
+        return direct == null ? Map.of() : direct.sessions();
+    }
+
+    /** Without a member there is no clock. A call that meets a member that has started since then times out at once. */
+    private long deadline(Duration timeout) {
+        if (timeout.isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("invalid timeout " + timeout + ": it must be positive");
+        }
+        DirectMessages direct = owner.directMessages();
+        return direct == null
+                ? Long.MIN_VALUE
+                : direct.now() + (timeout.compareTo(LONGEST_TIMEOUT) < 0 ? timeout : LONGEST_TIMEOUT).toNanos();
+    }
+}

@@ -1,0 +1,375 @@
+package org.consort.host.direct;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.consort.ConsortException;
+import org.consort.DirectMessage;
+import org.consort.MemberId;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.Outcome.Reason;
+import org.consort.OutcomeUnknownException;
+import org.consort.RejectedException;
+import org.consort.host.context.MemberContext;
+import org.consort.host.direct.RecordReader.Received;
+import org.consort.host.submission.SlabPool;
+import org.consort.spi.MalformedException;
+import org.consort.spi.ValueFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The direct messages between this member and one other, for as long as that is in the view.
+ *
+ * <p>Three kinds of threads use it. Callers append records to the {@link SendBuffer} under this object's lock. The group's thread sends and receives
+ * bytes without that lock, so a large message does not delay it. The delivery thread empties the inbox: it calls receivers and completes futures.
+ *
+ * <p>Flow control can't deadlock. Bytes flow regardless of what receivers do, since a sender limits its messages when it accepts them. The inbox
+ * pauses only while too many bytes of replies wait for the network.
+ */
+final class PeerSession implements ReceivedMessage.Answers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerSession.class);
+    private static final int REQUEST_LIMIT = 1 << 16;
+    private static final long REPORT_BYTES = 256 << 10;
+    private static final int DETAIL_LIMIT = 1000;
+    private static final byte[] NO_SUBJECT = {};
+    private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0).asReadOnlyBuffer();
+
+    /**
+     * What the sessions of a member share.
+     *
+     * @param delivery runs receivers and completes futures, one task at a time
+     * @param deadlines of all requests
+     * @param wake has the group's thread send what was appended
+     */
+    record Shared(
+            MemberContext context,
+            Map<String, Consumer<DirectMessage>> receivers,
+            SlabPool pool,
+            Executor delivery,
+            Set<PendingCall<?>> deadlines,
+            Runnable wake) {}
+
+    final ReliableLink link;
+
+    private final MemberId peer;
+    private final Shared shared;
+    private final MemberContext context;
+    private final long limitBytes;
+    private final SendBuffer buffer;
+
+    private final Queue<PendingCall<Void>> messages = new ConcurrentLinkedQueue<>();
+    private final Map<Long, PendingCall<ByteBuffer>> requests = new ConcurrentHashMap<>();
+    private final Queue<Received> inbox = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean delivering = new AtomicBoolean();
+
+    // Written under the lock.
+    private volatile long lastId;
+    private long replyBytes;
+    private volatile long pausedUntilAcknowledged;
+    private Outcome.@Nullable NotExecuted<?> closed;
+
+    // Written by the delivery thread.
+    private volatile long processedThere;
+    private volatile long processedHere;
+    private long reportedHere;
+    private boolean hasUnsentAnswers;
+
+    // Written by the group's thread.
+    private long lastIdReceived;
+
+    PeerSession(MemberId peer, Shared shared, ReliableLink.Output output) {
+        this.peer = peer;
+        this.shared = shared;
+        this.context = shared.context();
+        this.limitBytes = context.settings().bounds().messageBytes();
+        this.buffer = new SendBuffer(shared.pool());
+        this.link = new ReliableLink(buffer, new RecordReader(limitBytes, this::received)::read, output);
+    }
+
+    // ---- callers
+
+    CompletableFuture<Void> send(byte[] subject, ByteBuffer payload) {
+        PendingCall<Void> call;
+        synchronized (this) {
+            Outcome.NotExecuted<?> refusal = refusal(RecordType.MESSAGE, payload);
+            if (refusal != null) {
+                return ValueFuture.failed(refusal);
+            }
+            call = write(RecordType.MESSAGE, subject, payload, Long.MAX_VALUE);
+            messages.add(call);
+            buffer.publish();
+        }
+        shared.wake().run();
+        return call.future;
+    }
+
+    CompletableFuture<ByteBuffer> ask(byte[] subject, ByteBuffer payload, long deadlineNanos) {
+        PendingCall<ByteBuffer> call;
+        synchronized (this) {
+            Outcome.NotExecuted<?> refusal = refusal(RecordType.REQUEST, payload);
+            if (refusal != null) {
+                return ValueFuture.failed(refusal);
+            }
+            call = write(RecordType.REQUEST, subject, payload, deadlineNanos);
+            requests.put(call.id, call);
+            shared.deadlines().add(call);
+            buffer.publish();
+        }
+        // Also if the caller cancels it.
+        var unused = call.future.handle((reply, failure) -> forget(call));
+        shared.wake().run();
+        return call.future;
+    }
+
+    private Outcome.@Nullable NotExecuted<?> refusal(RecordType type, ByteBuffer payload) {
+        if (closed != null) {
+            return closed;
+        } else if (payload.remaining() > limitBytes) {
+            return new Outcome.NotExecuted<>(Reason.TOO_LARGE, tooLarge("message", payload.remaining()));
+        } else if (lastId - processedThere >= RecordType.WINDOW_BYTES) {
+            return new Outcome.NotExecuted<>(
+                    Reason.BUSY,
+                    peer + " has not processed the earlier messages yet: wait for one of them, and try again");
+        } else if (type == RecordType.REQUEST && requests.size() >= REQUEST_LIMIT) {
+            return new Outcome.NotExecuted<>(
+                    Reason.BUSY,
+                    REQUEST_LIMIT + " requests wait for a reply from " + peer
+                            + ": wait for one of them, and try again");
+        }
+        return null;
+    }
+
+    private String tooLarge(String what, int bytes) {
+        String self = context.self().name();
+        return bytes > limitBytes
+                ? "the " + what + " has " + bytes + " bytes, but message.limit.bytes is " + limitBytes + " on " + self
+                        + ": split it, or raise that setting"
+                : "the " + what + " has " + bytes + " bytes, and does not fit in the free memory of " + self
+                        + ": split it, or raise -Xmx there";
+    }
+
+    private <T> PendingCall<T> write(RecordType type, byte[] subject, ByteBuffer payload, long deadlineNanos) {
+        ByteBuffer bytes = payload.slice();
+        long id = lastId + RecordType.cost(bytes.remaining());
+        long end = buffer.write(RecordReader.header(type, id, subject, bytes.remaining()), bytes);
+        PendingCall<T> call =
+                new PendingCall<>(peer, id, end, context.executors().callbacks().future(), deadlineNanos);
+        lastId = id;
+        return call;
+    }
+
+    private boolean forget(PendingCall<?> request) {
+        return requests.remove(request.id) != null && shared.deadlines().remove(request);
+    }
+
+    @Override
+    public void reply(long id, ByteBuffer payload) {
+        if (payload.remaining() > limitBytes) {
+            fail(RecordType.FAILED, id, tooLarge("reply", payload.remaining()));
+        } else {
+            append(RecordType.REPLY, id, payload.slice());
+            shared.wake().run();
+        }
+    }
+
+    @Override
+    public void fail(RecordType type, long id, String detail) {
+        append(type, id, StandardCharsets.UTF_8.encode(detail.substring(0, Math.min(detail.length(), DETAIL_LIMIT))));
+        shared.wake().run();
+    }
+
+    private synchronized void append(RecordType type, long id, ByteBuffer payload) {
+        if (closed != null) {
+            return;
+        }
+        long end = buffer.write(RecordReader.header(type, id, NO_SUBJECT, payload.remaining()), payload);
+        buffer.publish();
+        replyBytes += RecordType.HEADER_BYTES + payload.remaining();
+        if (replyBytes >= RecordType.WINDOW_BYTES) {
+            replyBytes = 0;
+            // A short tail is not acknowledged at once.
+            pausedUntilAcknowledged = end - ReliableLink.ACKNOWLEDGED_BYTES;
+        }
+    }
+
+    // ---- the group's thread
+
+    private void received(Received record) {
+        if (!record.type().isAnswer()) {
+            if (record.id() != lastIdReceived + RecordType.cost(record.length())
+                    || lastIdReceived - processedHere >= RecordType.WINDOW_BYTES) {
+                throw new MalformedException("a message out of sequence, or beyond the window");
+            }
+            lastIdReceived = record.id();
+        } else if (record.id() > lastId) {
+            throw new MalformedException("an answer to a message that was not sent");
+        }
+        inbox.add(record);
+    }
+
+    /** Has the delivery thread empty the inbox, unless it does so already. */
+    void startDelivery() {
+        if (hasWork() && delivering.compareAndSet(false, true)) {
+            shared.delivery().execute(this::deliverSome);
+        }
+    }
+
+    private boolean hasWork() {
+        return !inbox.isEmpty() && link.acknowledged() >= pausedUntilAcknowledged;
+    }
+
+    /**
+     * Ends the session. What has arrived is still delivered, before any later callback. Then all other calls fail.
+     *
+     * @param notSent the failure of calls that were not sent completely, and of later ones
+     * @param delivery replaces the delivery thread
+     */
+    void close(Outcome.NotExecuted<?> notSent, Executor delivery) {
+        synchronized (this) {
+            closed = notSent;
+        }
+        // A slab belongs to the group's thread. If that is gone, the garbage collector frees the memory.
+        boolean isCertain = context.executor().isCurrent();
+        if (isCertain) {
+            buffer.close();
+        }
+        long sent = isCertain ? link.highestSent() : Long.MAX_VALUE;
+        delivery.execute(() -> {
+            for (Received record = inbox.poll(); record != null; record = inbox.poll()) {
+                deliver(record);
+            }
+            List<PendingCall<?>> open = new ArrayList<>(messages);
+            open.addAll(requests.values());
+            open.sort(Comparator.comparingLong(call -> call.id));
+            messages.clear();
+            ConsortException no = notSent.exception();
+            ConsortException unknown = new OutcomeUnknownException(
+                    "the message to " + peer + " was sent, but there is no answer: " + notSent.detail());
+            open.forEach(call -> call.future.completeExceptionally(call.end > sent ? no : unknown));
+        });
+    }
+
+    // ---- the delivery thread
+
+    /** Gives way to other callbacks after each record, so that a slow receiver does not delay them by a whole window. */
+    private void deliverSome() {
+        boolean isInline = context.settings().directInline();
+        try {
+            do {
+                Received record = inbox.poll();
+                if (record != null) {
+                    deliver(record);
+                }
+            } while (hasWork() && (isInline || context.executors().callbacks().queued() <= 1));
+            if (hasUnsentAnswers) {
+                wake();
+            }
+        } finally {
+            delivering.set(false);
+            startDelivery();
+        }
+    }
+
+    private void deliver(Received record) {
+        if (record.type().isAnswer()) {
+            complete(record);
+            return;
+        }
+        // The sender may take a reply as proof that there is room for its next request.
+        processedHere = record.id();
+        callReceiver(record);
+        // Requests that are answered late, or never, must not close the sender's window.
+        boolean isReportDue = record.id() - reportedHere >= REPORT_BYTES;
+        if (record.type() == RecordType.MESSAGE || isReportDue) {
+            append(RecordType.PROCESSED, record.id(), NO_PAYLOAD);
+            hasUnsentAnswers = true;
+        }
+        if (isReportDue) {
+            reportedHere = record.id();
+            wake();
+        }
+    }
+
+    private void callReceiver(Received record) {
+        ReceivedMessage message = new ReceivedMessage(peer, this, record);
+        Consumer<DirectMessage> receiver = shared.receivers().get(record.subject());
+        String self = context.self().name();
+        if (receiver == null) {
+            message.fail(
+                    RecordType.NO_RECEIVER,
+                    self + " has no receiver for the subject '" + record.subject()
+                            + "': register one there with receive()");
+        } else if (record.payload() == null) {
+            message.fail(RecordType.TOO_LARGE, tooLarge("message", record.length()));
+        } else {
+            try {
+                receiver.accept(message);
+                message.processed();
+            } catch (Throwable e) {
+                LOG.error(
+                        "CONSORT-H116 group={} the receiver of {} failed; it still gets later messages",
+                        context.name(),
+                        message,
+                        e);
+                message.fail(RecordType.FAILED, "the receiver on " + self + " threw " + e);
+            }
+        }
+    }
+
+    private void wake() {
+        hasUnsentAnswers = false;
+        shared.wake().run();
+    }
+
+    /** Receivers run in order, so any answer shows that the messages before it were processed. */
+    private void complete(Received answer) {
+        processedThere = Math.max(processedThere, answer.id());
+        PendingCall<Void> message;
+        while ((message = messages.peek()) != null && message.id <= answer.id()) {
+            messages.poll();
+            if (message.id < answer.id() || answer.type() == RecordType.PROCESSED) {
+                message.future.complete(null);
+            } else {
+                message.future.completeExceptionally(failure(answer));
+            }
+        }
+        PendingCall<ByteBuffer> request = answer.type() == RecordType.PROCESSED ? null : requests.get(answer.id());
+        if (request == null) {
+            return;
+        }
+        // Before the caller's stages run, since they may ask again.
+        forget(request);
+        if (answer.type() == RecordType.REPLY && answer.payload() != null) {
+            request.future.complete(ByteBuffer.wrap(answer.payload()));
+        } else {
+            request.future.completeExceptionally(failure(answer));
+        }
+    }
+
+    private ConsortException failure(Received answer) {
+        String detail = answer.payload() == null
+                ? tooLarge("reply", answer.length())
+                : new String(answer.payload(), StandardCharsets.UTF_8);
+        return switch (answer.type()) {
+            case REJECTED -> new RejectedException(DirectMessage.Rejection.REJECTED_BY_RECEIVER, detail);
+            case NO_RECEIVER -> new NotExecutedException(Reason.NO_SUCH_TARGET, detail);
+            case TOO_LARGE -> new NotExecutedException(Reason.TOO_LARGE, detail);
+            default -> new OutcomeUnknownException(detail);
+        };
+    }
+}

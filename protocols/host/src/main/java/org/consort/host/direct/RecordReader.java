@@ -1,0 +1,116 @@
+package org.consort.host.direct;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.function.Consumer;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
+import org.jspecify.annotations.Nullable;
+
+/** Splits the byte stream from a member into {@linkplain RecordType records}. Group's thread. */
+final class RecordReader {
+
+    /**
+     * A complete record.
+     *
+     * @param length of the payload
+     * @param payload null if it was skipped, because it is larger than this node's limit or its free memory
+     */
+    @SuppressWarnings("ArrayRecordComponent") // The receiver gets the array itself.
+    record Received(RecordType type, long id, String subject, int length, byte @Nullable [] payload) {}
+
+    private static final List<RecordType> TYPES = List.of(RecordType.values());
+
+    /** The detail of a failure has at most this many bytes, and is accepted under any limit. */
+    private static final int DETAIL_LIMIT_BYTES = 4096;
+
+    private final long limitBytes;
+    private final Consumer<Received> records;
+    private final ByteBuffer header =
+            ByteBuffer.allocate(RecordType.HEADER_BYTES + 0xff).order(ByteOrder.LITTLE_ENDIAN);
+    private @Nullable Received current;
+    private int filled;
+
+    RecordReader(long limitBytes, Consumer<Received> records) {
+        this.limitBytes = limitBytes;
+        this.records = records;
+    }
+
+    /** The header and subject of a record. */
+    static ByteBuffer header(RecordType type, long id, byte[] subject, int payloadBytes) {
+        return ByteBuffer.allocate(RecordType.HEADER_BYTES + subject.length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put((byte) type.ordinal())
+                .put((byte) subject.length)
+                .putInt(payloadBytes)
+                .putLong(id)
+                .put(subject)
+                .flip();
+    }
+
+    /**
+     * Consumes the next bytes of the stream.
+     *
+     * @throws MalformedException if a header is invalid
+     */
+    void read(ByteReader in) {
+        while (in.hasRemaining()) {
+            if (current == null) {
+                readHeader(in);
+            }
+            Received record = current;
+            if (record != null && readPayload(record, in)) {
+                current = null;
+                records.accept(record);
+            }
+        }
+    }
+
+    private void readHeader(ByteReader in) {
+        if (!fillHeader(RecordType.HEADER_BYTES, in)) {
+            return;
+        }
+        int subjectBytes = header.get(1) & 0xff;
+        if (!fillHeader(RecordType.HEADER_BYTES + subjectBytes, in)) {
+            return;
+        }
+        header.clear();
+        ByteReader fields = ByteReader.of(header);
+        int ordinal = fields.getByte();
+        fields.check(ordinal < TYPES.size(), "an unknown type of record");
+        fields.skip(1);
+        int length = fields.getInt(0, Integer.MAX_VALUE);
+        long id = fields.getCounter();
+        RecordType type = TYPES.get(ordinal);
+        boolean hasDetail = type.isAnswer() && type != RecordType.REPLY;
+        byte[] payload = length > (hasDetail ? DETAIL_LIMIT_BYTES : limitBytes) ? null : allocate(length);
+        current = new Received(type, id, fields.getRawText(subjectBytes), length, payload);
+        filled = 0;
+    }
+
+    private boolean fillHeader(int bytes, ByteReader in) {
+        int length = Math.max(0, Math.min(bytes - header.position(), in.remaining()));
+        in.buffer().get(in.skip(length), header.array(), header.position(), length);
+        return header.position(header.position() + length).position() >= bytes;
+    }
+
+    private boolean readPayload(Received record, ByteReader in) {
+        int length = Math.min(record.length() - filled, in.remaining());
+        int at = in.skip(length);
+        if (record.payload() != null) {
+            in.buffer().get(at, record.payload(), filled, length);
+        }
+        filled += length;
+        return filled == record.length();
+    }
+
+    /** One large message must not end the member. */
+    private static byte @Nullable [] allocate(int length) {
+        try {
+            return new byte[length];
+        } catch (OutOfMemoryError e) {
+            return null;
+        }
+    }
+}
