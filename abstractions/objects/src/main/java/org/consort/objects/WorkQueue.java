@@ -47,7 +47,7 @@ public final class WorkQueue<T> {
 
     private static final Codec<Claim> CLAIM = Codec.of(Claim.class);
 
-    /** One acknowledgement in so many rewrites the barrier. */
+    /** On average, one of this many acknowledgements rewrites the barrier. */
     private static final int BARRIER_INTERVAL = 1024;
 
     private final Table table;
@@ -131,7 +131,12 @@ public final class WorkQueue<T> {
 
     /** Reads the claims of this node's replica, and advances the cursor. */
     private Iterator<Row> scanClaims(Deadline deadline) {
-        MemberId self = table.session().group().self();
+        Group group = table.session().group();
+        MemberId self = group.self();
+        if (!group.view().contains(self)) {
+            // The node is rejoining. Its rows may be from a history that the group does not continue.
+            return table.rows(claims, () -> deadline);
+        }
         Cursor last = cursor;
         Key from = last != null && last.member().equals(self) ? last.from() : claims.from();
         // The barrier first: the scan then sees every item that is positioned before it.
