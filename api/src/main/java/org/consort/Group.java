@@ -102,8 +102,8 @@ public interface Group extends Messenger {
     Messenger subject(String name);
 
     @Override
-    default Registration receive(Consumer<DirectMessage> receiver) {
-        return subject(DEFAULT_SUBJECT).receive(receiver);
+    default Registration registerReceiver(Consumer<DirectMessage> receiver) {
+        return subject(DEFAULT_SUBJECT).registerReceiver(receiver);
     }
 
     @Override

@@ -12,17 +12,19 @@ import java.util.function.Consumer;
  * {@linkplain Group.State#BLOCKED blocked}. A {@link Group} is the messenger of its default subject, and {@link Group#subject} returns others.
  *
  * <pre>{@code
- * group.receive(request -> request.reply(UTF_8.encode("pong")));
+ * group.registerReceiver(request -> request.reply(UTF_8.encode("pong")));
  * ByteBuffer reply = group.to(member).ask(UTF_8.encode("ping"), timeout).join();
  * }</pre>
  *
  * <p><b>Order.</b> Messages, requests and replies from one member to another are delivered in the order in which they were sent, across all subjects.
- * There are no gaps and no duplicates, even if a link breaks or the transport changes. A message is delivered only while its sender is in the
- * receiver's view. It has no defined order relative to the entries of the log.
+ * Those that were accepted have no gaps and no duplicates, even if a link breaks or the transport changes. They have no defined order relative to the
+ * entries of the log. On the callback thread, a message comes after the {@link GroupListener#onView view} that adds its sender, and before the one that
+ * removes it.
  *
- * <p><b>Flow control.</b> A member accepts more for another member while less than 8 MiB wait for that member's receivers. Each message counts as 128
+ * <p><b>Flow control.</b> A member accepts more for another member while less than 8 MiB of earlier messages have not completed. Each message counts as 128
  * bytes more than its size. Beyond that, and beyond 65,536 unanswered requests, calls fail with {@link Outcome.Reason#BUSY}: wait for an earlier
- * future, and try again. A message or reply has at most {@code message.limit.bytes}, which is 64 MiB by default.
+ * future, and try again. A reply is dropped if 128 MiB of that member's replies already wait for this node's callback thread. A message or reply
+ * has at most {@code message.limit.bytes}, which is 64 MiB by default.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. They copy the remaining bytes of a payload before they return, and
  * do not change its position. Receivers run and futures complete on the {@linkplain Group callback thread}, unless the node has the setting
@@ -50,7 +52,7 @@ public interface Messenger {
      *     {@link OutcomeUnknownException}
      * @throws IllegalStateException if this subject has a receiver on this node already
      */
-    Registration receive(Consumer<DirectMessage> receiver);
+    Registration registerReceiver(Consumer<DirectMessage> receiver);
 
     /** Addresses one incarnation of a member, which may be this node. */
     Recipient to(MemberId member);
@@ -73,8 +75,8 @@ public interface Messenger {
     CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout);
 
     /**
-     * Asks one member of the current view, which may be this node (anycast). The members take turns. If a member has certainly not executed the
-     * request, for example because it has no receiver, the next one is asked. So at most one member executes it.
+     * Asks one member of the current view, which may be this node (anycast). It is chosen at random. If a member has certainly not executed the
+     * request, for example because it has no receiver, another one is asked. So at most one member executes it.
      *
      * @param timeout for all attempts together
      * @return see {@link Recipient#ask}. If no member has executed the request, a {@link NotExecutedException}

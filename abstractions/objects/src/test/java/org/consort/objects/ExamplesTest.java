@@ -86,7 +86,7 @@ class ExamplesTest {
     void ask_one_or_all_members() {
         Duration timeout = Duration.ofSeconds(30);
         Member member = group.view().member("b").orElseThrow();
-        group.receive(request -> request.reply(UTF_8.encode("load " + load())));
+        group.registerReceiver(request -> request.reply(UTF_8.encode("load " + load())));
         ByteBuffer one = group.to(member).ask(UTF_8.encode("load?"), timeout).join();
         var all = group.askAll(UTF_8.encode("load?"), timeout).join();
         assertEquals("load 7", UTF_8.decode(one).toString());

@@ -113,7 +113,7 @@ public final class DirectMessageRates {
                         .transport(transport)
                         .seeds("127.0.0.1:" + FIRST_PORT)
                         .with("direct.inline", String.valueOf(name.equals("inline"))));
-                var unused = group.receive(message -> message.reply(message.payload()));
+                var unused = group.registerReceiver(message -> message.reply(message.payload()));
                 group.joined().join();
                 groups.put(name, group);
             }

@@ -82,7 +82,7 @@ final class DirectMessagesWorkload implements Application {
                 next.members().forEach(member -> view.add(member.id()));
             }
         });
-        var unusedToo = process.group().receive(message -> {
+        var unusedToo = process.group().registerReceiver(message -> {
             check(view.contains(message.sender()), () -> "SenderInView: " + message + " in " + view);
             receive(process, message);
         });

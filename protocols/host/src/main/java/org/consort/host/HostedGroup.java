@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.DirectMessage;
@@ -77,7 +76,6 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     private final Map<String, Consumer<DirectMessage>> receivers = new ConcurrentHashMap<>();
     private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
-    private final AtomicInteger turns = new AtomicInteger();
     private volatile @Nullable LocalMember local;
 
     private final StackRequests stackRequests = new StackRequests(
@@ -391,8 +389,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     @Override
-    public int nextTurn() {
-        return turns.getAndIncrement();
+    public long random() {
+        return host.environment().random();
     }
 
     @Override

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -45,7 +45,7 @@ class DirectMessagesTest {
     }
 
     private void receiveAt(String name, Consumer<DirectMessage> receiver) {
-        var unused = cluster.group(name).receive(receiver);
+        var unused = cluster.group(name).registerReceiver(receiver);
     }
 
     private <T> Outcome<T> await(CompletableFuture<T> call) {
@@ -88,7 +88,7 @@ class DirectMessagesTest {
     }
 
     @Test
-    void any_takes_turns_among_the_members_that_have_a_receiver() {
+    void any_spreads_evenly_over_the_members_that_have_a_receiver() {
         cluster.startAll("a", "b", "c");
         assertNotExecuted(Reason.NO_SUCH_TARGET, await(cluster.group("a").askAny(bytes("?"), TIMEOUT)));
         List<String> executed = new ArrayList<>();
@@ -100,10 +100,10 @@ class DirectMessagesTest {
         }
         List<String> replies = Stream.generate(
                         () -> text(await(cluster.group("a").askAny(bytes("?"), TIMEOUT))))
-                .limit(6)
+                .limit(600)
                 .toList();
         assertEquals(executed, replies);
-        assertEquals(Set.of("b", "c"), Set.copyOf(replies));
+        assertEquals(300, Collections.frequency(replies, "b"), 50);
     }
 
     @Test
@@ -112,10 +112,10 @@ class DirectMessagesTest {
         List<String> seen = new ArrayList<>();
         Messenger other = cluster.group("b").subject("other");
         Consumer<DirectMessage> receiver = message -> seen.add("other");
-        Registration first = other.receive(receiver);
-        assertThrows(IllegalStateException.class, () -> other.receive(receiver));
+        Registration first = other.registerReceiver(receiver);
+        assertThrows(IllegalStateException.class, () -> other.registerReceiver(receiver));
         first.close();
-        var unused = other.receive(receiver);
+        var unused = other.registerReceiver(receiver);
         first.close();
         receiveAt("b", message -> seen.add("default"));
         var unusedToo = cluster.group("a")
@@ -206,6 +206,34 @@ class DirectMessagesTest {
         cluster.network.await("the first reply", calls.get(0)::isDone);
         assertEquals(8, answered.get());
         assertTrue(await(calls.get(39)).isDone());
+    }
+
+    @Test
+    void replies_that_wait_for_a_stuck_callback_thread_are_limited() {
+        cluster.startAll("a", "b");
+        ByteBuffer reply = ByteBuffer.allocate(16 * MIB);
+        receiveAt("b", request -> request.reply(reply));
+        cluster.network.hold("a/consort-orders-callbacks");
+        List<CompletableFuture<ByteBuffer>> calls = Stream.generate(
+                        () -> fromAToB().ask(bytes("?"), TIMEOUT))
+                .limit(9)
+                .toList();
+        cluster.network.run(5_000);
+        cluster.network.letGo("a/consort-orders-callbacks");
+        assertTrue(await(calls.get(7)).isDone());
+        assertUnknown("no memory for it now", await(calls.get(8)));
+    }
+
+    @Test
+    void an_inline_failure_sees_the_view_that_has_caused_it() {
+        cluster.settings = cluster.settings.with("direct.inline", "true");
+        cluster.startAll("a", "b", "c");
+        receiveAt("b", request -> {});
+        CompletableFuture<Integer> size = fromAToB()
+                .ask(bytes("?"), TIMEOUT)
+                .handle((reply, failure) -> cluster.group("a").view().size());
+        cluster.kill("b");
+        assertEquals(2, await(size).orThrow());
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,6 +50,9 @@ public final class DirectMessages implements MembershipListener {
     /** Frames from this member to itself. */
     private final Queue<ByteBuffer> loopback = new ArrayDeque<>();
 
+    /** With {@code direct.inline}, application code runs at the end of a burst, never in the middle of a view change. */
+    private final Queue<Runnable> inlineTasks = new ConcurrentLinkedQueue<>();
+
     /** In the order of the view. Empty while this member is not in it. */
     private volatile Map<MemberId, PeerSession> sessions = Map.of();
 
@@ -65,7 +69,7 @@ public final class DirectMessages implements MembershipListener {
         this.peers = peers;
         this.sender = sender;
         Executor delivery = context.settings().directInline()
-                ? Runnable::run
+                ? inlineTasks::add
                 : context.executors().callbacks()::complete;
         this.shared =
                 new PeerSession.Shared(context, receivers, new SlabPool(POOL_BYTES), delivery, deadlines, this::wake);
@@ -123,8 +127,7 @@ public final class DirectMessages implements MembershipListener {
         sessions = next;
         before.forEach((id, session) -> {
             if (!next.containsKey(id)) {
-                session.close(
-                        new Outcome.NotExecuted<>(Reason.NO_SUCH_TARGET, id + " has left the view"), shared.delivery());
+                session.close(new Outcome.NotExecuted<>(Reason.NO_SUCH_TARGET, id + " has left the view"));
             }
         });
     }
@@ -155,7 +158,8 @@ public final class DirectMessages implements MembershipListener {
         sessions = Map.of();
         Outcome.NotExecuted<?> failure =
                 new Outcome.NotExecuted<>(Reason.NOT_A_MEMBER, "this node is out of the group: " + why);
-        open.forEach(session -> session.close(failure, context.executors().callbacks()::complete));
+        open.forEach(session -> session.close(failure));
+        runInlineTasks();
     }
 
     // ---- the duty cycle
@@ -173,7 +177,7 @@ public final class DirectMessages implements MembershipListener {
 
     /** Delivers what has arrived, and sends what waits. */
     public void burstEnd(long nowNanos) {
-        if (!isUsed) {
+        if (!isUsed && inlineTasks.isEmpty()) {
             return;
         }
         PeerSession own = sessions.get(context.self());
@@ -183,11 +187,18 @@ public final class DirectMessages implements MembershipListener {
         isDelivering = true;
         try {
             sessions.values().forEach(PeerSession::startDelivery);
+            runInlineTasks();
         } finally {
             isDelivering = false;
         }
         for (PeerSession session : sessions.values()) {
             session.link.flush(frame, nowNanos);
+        }
+    }
+
+    private void runInlineTasks() {
+        for (Runnable task = inlineTasks.poll(); task != null; task = inlineTasks.poll()) {
+            task.run();
         }
     }
 

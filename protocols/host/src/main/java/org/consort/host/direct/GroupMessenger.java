@@ -11,7 +11,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consort.DirectMessage;
@@ -36,7 +38,7 @@ public final class GroupMessenger implements Messenger {
         /** The receivers of all subjects, in a concurrent map. */
         Map<String, Consumer<DirectMessage>> receivers();
 
-        /** Those of the current member; null between two incarnations. */
+        /** The direct messages of the current incarnation; null between two incarnations. */
         @Nullable
         DirectMessages directMessages();
 
@@ -46,8 +48,7 @@ public final class GroupMessenger implements Messenger {
         /** Creates a future that callbacks can't wait for. */
         <T> CompletableFuture<T> future();
 
-        /** Returns the next value of a counter. */
-        int nextTurn();
+        long random();
     }
 
     private final Owner owner;
@@ -62,7 +63,7 @@ public final class GroupMessenger implements Messenger {
     }
 
     @Override
-    public Registration receive(Consumer<DirectMessage> receiver) {
+    public Registration registerReceiver(Consumer<DirectMessage> receiver) {
         // An object of its own, so that closing this registration again does not remove a later one of the same
         // receiver.
         Consumer<DirectMessage> registered = requireNonNull(receiver, "receiver")::accept;
@@ -81,32 +82,32 @@ public final class GroupMessenger implements Messenger {
             @Override
             public CompletableFuture<Void> send(ByteBuffer payload) {
                 requireNonNull(payload, "payload");
-                return call(member, session -> session.send(subjectBytes, payload));
+                return asMember(
+                        (direct, sessions) -> call(sessions, member, session -> session.send(subjectBytes, payload)));
             }
 
             @Override
             public CompletableFuture<ByteBuffer> ask(ByteBuffer payload, Duration timeout) {
-                return askOne(member, requireNonNull(payload, "payload"), deadline(timeout));
+                return request(payload, timeout, (members, ask) -> ask.apply(member));
             }
         };
     }
 
     @Override
     public CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout) {
-        return ask(sessions().keySet(), payload, timeout);
+        return request(payload, timeout, this::askEach);
     }
 
     @Override
     public CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> ask(
             Collection<MemberId> members, ByteBuffer payload, Duration timeout) {
-        requireNonNull(payload, "payload");
-        long deadlineNanos = deadline(timeout);
         List<MemberId> asked = List.copyOf(members);
-        if (sessions().isEmpty()) {
-            return ValueFuture.failed(owner.notAMember());
-        }
+        return request(payload, timeout, (all, ask) -> askEach(asked, ask));
+    }
+
+    private CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askEach(Collection<MemberId> members, Ask ask) {
         Map<MemberId, CompletableFuture<Outcome<ByteBuffer>>> calls = new LinkedHashMap<>();
-        asked.forEach(member -> calls.computeIfAbsent(member, to -> Outcome.of(askOne(to, payload, deadlineNanos))));
+        members.forEach(member -> calls.computeIfAbsent(member, to -> Outcome.of(ask.apply(to))));
         CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> result = owner.future();
         var unused = CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> {
@@ -120,24 +121,22 @@ public final class GroupMessenger implements Messenger {
 
     @Override
     public CompletableFuture<ByteBuffer> askAny(ByteBuffer payload, Duration timeout) {
-        long deadlineNanos = deadline(timeout);
         ByteBuffer copy = ByteBuffer.allocate(payload.remaining())
                 .put(payload.duplicate())
                 .flip();
-        List<MemberId> members = new ArrayList<>(sessions().keySet());
-        if (members.isEmpty()) {
-            return ValueFuture.failed(owner.notAMember());
-        }
-        Collections.rotate(members, owner.nextTurn());
-        CompletableFuture<ByteBuffer> result = owner.future();
-        askInTurn(members, member -> askOne(member, copy, deadlineNanos), result, null);
-        return result;
+        return request(copy, timeout, (all, ask) -> {
+            List<MemberId> members = new ArrayList<>(all);
+            Collections.shuffle(members, new Random(owner.random()));
+            CompletableFuture<ByteBuffer> result = owner.future();
+            askInTurn(members, ask, result, null);
+            return result;
+        });
     }
 
     /** @param earlier the failure to report if no member executes the request; one that is worth a retry takes precedence */
     private static void askInTurn(
             List<MemberId> members,
-            Function<MemberId, CompletableFuture<ByteBuffer>> ask,
+            Ask ask,
             CompletableFuture<ByteBuffer> result,
             @Nullable NotExecutedException earlier) {
         CompletableFuture<ByteBuffer> call = ask.apply(members.get(0));
@@ -162,38 +161,43 @@ public final class GroupMessenger implements Messenger {
         var unused = result.handle((value, failure) -> call.isDone() || call.cancel(false));
     }
 
-    private CompletableFuture<ByteBuffer> askOne(MemberId member, ByteBuffer payload, long deadlineNanos) {
-        return call(member, session -> session.ask(subjectBytes, payload, deadlineNanos));
-    }
+    /** Sends one request to a member. */
+    private interface Ask extends Function<MemberId, CompletableFuture<ByteBuffer>> {}
 
-    private <T> CompletableFuture<T> call(MemberId member, Function<PeerSession, CompletableFuture<T>> action) {
-        Map<MemberId, PeerSession> sessions = sessions();
-        PeerSession session = sessions.get(member);
-        if (session != null) {
-            return action.apply(session);
-        }
-        return ValueFuture.failed(
-                sessions.isEmpty()
-                        ? owner.notAMember()
-                        : new Outcome.NotExecuted<>(
-                                Reason.NO_SUCH_TARGET,
-                                member + " is not in the view " + sessions.keySet()
-                                        + ": take members from group.view(); a node that has rejoined has a new ID"));
-    }
-
-    private Map<MemberId, PeerSession> sessions() {
-        DirectMessages direct = owner.directMessages();
-        return direct == null ? Map.of() : direct.sessions();
-    }
-
-    /** Without a member there is no clock. A call that meets a member that has started since then times out at once. */
-    private long deadline(Duration timeout) {
+    /** @param how gets the members of the view */
+    private <T> CompletableFuture<T> request(
+            ByteBuffer payload, Duration timeout, BiFunction<Collection<MemberId>, Ask, CompletableFuture<T>> how) {
+        requireNonNull(payload, "payload");
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("invalid timeout " + timeout + ": it must be positive");
         }
+        return asMember((direct, sessions) -> {
+            long deadlineNanos =
+                    direct.now() + (timeout.compareTo(LONGEST_TIMEOUT) < 0 ? timeout : LONGEST_TIMEOUT).toNanos();
+            return how.apply(
+                    sessions.keySet(),
+                    member -> call(sessions, member, session -> session.ask(subjectBytes, payload, deadlineNanos)));
+        });
+    }
+
+    /** A call uses one incarnation and one view from start to end. */
+    private <T> CompletableFuture<T> asMember(
+            BiFunction<DirectMessages, Map<MemberId, PeerSession>, CompletableFuture<T>> action) {
         DirectMessages direct = owner.directMessages();
-        return direct == null
-                ? Long.MIN_VALUE
-                : direct.now() + (timeout.compareTo(LONGEST_TIMEOUT) < 0 ? timeout : LONGEST_TIMEOUT).toNanos();
+        Map<MemberId, PeerSession> sessions = direct == null ? Map.of() : direct.sessions();
+        return direct == null || sessions.isEmpty()
+                ? ValueFuture.failed(owner.notAMember())
+                : action.apply(direct, sessions);
+    }
+
+    private static <T> CompletableFuture<T> call(
+            Map<MemberId, PeerSession> sessions, MemberId member, Function<PeerSession, CompletableFuture<T>> action) {
+        PeerSession session = sessions.get(member);
+        return session != null
+                ? action.apply(session)
+                : ValueFuture.failed(new Outcome.NotExecuted<>(
+                        Reason.NO_SUCH_TARGET,
+                        member + " is not in the view " + sessions.keySet()
+                                + ": take members from group.view(); a node that has rejoined has a new ID"));
     }
 }

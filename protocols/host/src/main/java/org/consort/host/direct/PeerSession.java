@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.consort.ConsortException;
 import org.consort.DirectMessage;
@@ -45,6 +46,7 @@ final class PeerSession implements ReceivedMessage.Answers {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSession.class);
     private static final int REQUEST_LIMIT = 1 << 16;
     private static final long REPORT_BYTES = 256 << 10;
+    private static final long QUEUED_REPLY_BYTES = 128 << 20;
     private static final int DETAIL_LIMIT = 1000;
     private static final byte[] NO_SUBJECT = {};
     private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -75,6 +77,7 @@ final class PeerSession implements ReceivedMessage.Answers {
     private final Queue<PendingCall<Void>> messages = new ConcurrentLinkedQueue<>();
     private final Map<Long, PendingCall<ByteBuffer>> requests = new ConcurrentHashMap<>();
     private final Queue<Received> inbox = new ConcurrentLinkedQueue<>();
+    private final AtomicLong queuedReplyBytes = new AtomicLong();
     private final AtomicBoolean delivering = new AtomicBoolean();
 
     // Written under the lock.
@@ -98,7 +101,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         this.context = shared.context();
         this.limitBytes = context.settings().bounds().messageBytes();
         this.buffer = new SendBuffer(shared.pool());
-        this.link = new ReliableLink(buffer, new RecordReader(limitBytes, this::received)::read, output);
+        this.link = new ReliableLink(buffer, new RecordReader(this::keeps, this::received)::read, output);
     }
 
     // ---- callers
@@ -111,6 +114,10 @@ final class PeerSession implements ReceivedMessage.Answers {
                 return ValueFuture.failed(refusal);
             }
             call = write(RecordType.MESSAGE, subject, payload, Long.MAX_VALUE);
+            if (call == null) {
+                return ValueFuture.failed(
+                        new Outcome.NotExecuted<>(Reason.TOO_LARGE, tooLarge("message", payload.remaining())));
+            }
             messages.add(call);
             buffer.publish();
         }
@@ -126,11 +133,15 @@ final class PeerSession implements ReceivedMessage.Answers {
                 return ValueFuture.failed(refusal);
             }
             call = write(RecordType.REQUEST, subject, payload, deadlineNanos);
+            if (call == null) {
+                return ValueFuture.failed(
+                        new Outcome.NotExecuted<>(Reason.TOO_LARGE, tooLarge("request", payload.remaining())));
+            }
             requests.put(call.id, call);
             shared.deadlines().add(call);
             buffer.publish();
         }
-        // Also if the caller cancels it.
+        // A request that its caller has cancelled no longer counts.
         var unused = call.future.handle((reply, failure) -> forget(call));
         shared.wake().run();
         return call.future;
@@ -144,7 +155,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         } else if (lastId - processedThere >= RecordType.WINDOW_BYTES) {
             return new Outcome.NotExecuted<>(
                     Reason.BUSY,
-                    peer + " has not processed the earlier messages yet: wait for one of them, and try again");
+                    "the earlier messages to " + peer + " have not completed yet: wait for one of them, and try again");
         } else if (type == RecordType.REQUEST && requests.size() >= REQUEST_LIMIT) {
             return new Outcome.NotExecuted<>(
                     Reason.BUSY,
@@ -156,17 +167,22 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     private String tooLarge(String what, int bytes) {
         String self = context.self().name();
-        return bytes > limitBytes
-                ? "the " + what + " has " + bytes + " bytes, but message.limit.bytes is " + limitBytes + " on " + self
-                        + ": split it, or raise that setting"
-                : "the " + what + " has " + bytes + " bytes, and does not fit in the free memory of " + self
-                        + ": split it, or raise -Xmx there";
+        return "the " + what + " has " + bytes + " bytes, but "
+                + (bytes > limitBytes
+                        ? "message.limit.bytes is " + limitBytes + " on " + self + ": split it, or raise that setting"
+                        : self
+                                + " has no memory for it now: send less at a time, and do not block the callback thread");
     }
 
-    private <T> PendingCall<T> write(RecordType type, byte[] subject, ByteBuffer payload, long deadlineNanos) {
+    /** Returns null if there is no memory. */
+    private <T> @Nullable PendingCall<T> write(
+            RecordType type, byte[] subject, ByteBuffer payload, long deadlineNanos) {
         ByteBuffer bytes = payload.slice();
         long id = lastId + RecordType.cost(bytes.remaining());
         long end = buffer.write(RecordReader.header(type, id, subject, bytes.remaining()), bytes);
+        if (end < 0) {
+            return null;
+        }
         PendingCall<T> call =
                 new PendingCall<>(peer, id, end, context.executors().callbacks().future(), deadlineNanos);
         lastId = id;
@@ -179,11 +195,10 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     @Override
     public void reply(long id, ByteBuffer payload) {
-        if (payload.remaining() > limitBytes) {
-            fail(RecordType.FAILED, id, tooLarge("reply", payload.remaining()));
-        } else {
-            append(RecordType.REPLY, id, payload.slice());
+        if (payload.remaining() <= limitBytes && append(RecordType.REPLY, id, payload.slice())) {
             shared.wake().run();
+        } else {
+            fail(RecordType.FAILED, id, tooLarge("reply", payload.remaining()));
         }
     }
 
@@ -193,11 +208,14 @@ final class PeerSession implements ReceivedMessage.Answers {
         shared.wake().run();
     }
 
-    private synchronized void append(RecordType type, long id, ByteBuffer payload) {
-        if (closed != null) {
-            return;
+    /** Returns false if the session is closed, or there is no memory. */
+    private synchronized boolean append(RecordType type, long id, ByteBuffer payload) {
+        long end = closed != null
+                ? -1
+                : buffer.write(RecordReader.header(type, id, NO_SUBJECT, payload.remaining()), payload);
+        if (end < 0) {
+            return false;
         }
-        long end = buffer.write(RecordReader.header(type, id, NO_SUBJECT, payload.remaining()), payload);
         buffer.publish();
         replyBytes += RecordType.HEADER_BYTES + payload.remaining();
         if (replyBytes >= RecordType.WINDOW_BYTES) {
@@ -205,9 +223,20 @@ final class PeerSession implements ReceivedMessage.Answers {
             // A short tail is not acknowledged at once.
             pausedUntilAcknowledged = end - ReliableLink.ACKNOWLEDGED_BYTES;
         }
+        return true;
     }
 
     // ---- the group's thread
+
+    /** Whether a payload is worth its memory. Nothing else limits the replies that wait for a slow callback thread. */
+    private boolean keeps(Received header) {
+        if (header.type() == RecordType.REPLY) {
+            return header.length() <= limitBytes
+                    && requests.containsKey(header.id())
+                    && queuedReplyBytes.get() < QUEUED_REPLY_BYTES;
+        }
+        return header.length() <= (header.type().isAnswer() ? 4 * DETAIL_LIMIT : limitBytes);
+    }
 
     private void received(Received record) {
         if (!record.type().isAnswer()) {
@@ -219,6 +248,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         } else if (record.id() > lastId) {
             throw new MalformedException("an answer to a message that was not sent");
         }
+        queuedReplyBytes.addAndGet(record.replyBytes());
         inbox.add(record);
     }
 
@@ -237,9 +267,8 @@ final class PeerSession implements ReceivedMessage.Answers {
      * Ends the session. What has arrived is still delivered, before any later callback. Then all other calls fail.
      *
      * @param notSent the failure of calls that were not sent completely, and of later ones
-     * @param delivery replaces the delivery thread
      */
-    void close(Outcome.NotExecuted<?> notSent, Executor delivery) {
+    void close(Outcome.NotExecuted<?> notSent) {
         synchronized (this) {
             closed = notSent;
         }
@@ -249,7 +278,7 @@ final class PeerSession implements ReceivedMessage.Answers {
             buffer.close();
         }
         long sent = isCertain ? link.highestSent() : Long.MAX_VALUE;
-        delivery.execute(() -> {
+        shared.delivery().execute(() -> {
             for (Received record = inbox.poll(); record != null; record = inbox.poll()) {
                 deliver(record);
             }
@@ -287,6 +316,7 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     private void deliver(Received record) {
         if (record.type().isAnswer()) {
+            queuedReplyBytes.addAndGet(-record.replyBytes());
             complete(record);
             return;
         }
@@ -313,7 +343,7 @@ final class PeerSession implements ReceivedMessage.Answers {
             message.fail(
                     RecordType.NO_RECEIVER,
                     self + " has no receiver for the subject '" + record.subject()
-                            + "': register one there with receive()");
+                            + "': register one there with registerReceiver()");
         } else if (record.payload() == null) {
             message.fail(RecordType.TOO_LARGE, tooLarge("message", record.length()));
         } else {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
@@ -15,25 +16,29 @@ final class RecordReader {
      * A complete record.
      *
      * @param length of the payload
-     * @param payload null if it was skipped, because it is larger than this node's limit or its free memory
+     * @param payload null if it was skipped, or does not fit in the free memory
      */
     @SuppressWarnings("ArrayRecordComponent") // The receiver gets the array itself.
-    record Received(RecordType type, long id, String subject, int length, byte @Nullable [] payload) {}
+    record Received(RecordType type, long id, String subject, int length, byte @Nullable [] payload) {
+
+        /** The memory that it takes if it is a reply. */
+        int replyBytes() {
+            return type == RecordType.REPLY && payload != null ? length : 0;
+        }
+    }
 
     private static final List<RecordType> TYPES = List.of(RecordType.values());
 
-    /** The detail of a failure has at most this many bytes, and is accepted under any limit. */
-    private static final int DETAIL_LIMIT_BYTES = 4096;
-
-    private final long limitBytes;
+    private final Predicate<Received> keeps;
     private final Consumer<Received> records;
     private final ByteBuffer header =
             ByteBuffer.allocate(RecordType.HEADER_BYTES + 0xff).order(ByteOrder.LITTLE_ENDIAN);
     private @Nullable Received current;
     private int filled;
 
-    RecordReader(long limitBytes, Consumer<Received> records) {
-        this.limitBytes = limitBytes;
+    /** @param keeps gets a record without its payload, and decides whether that is read or skipped */
+    RecordReader(Predicate<Received> keeps, Consumer<Received> records) {
+        this.keeps = keeps;
         this.records = records;
     }
 
@@ -82,10 +87,8 @@ final class RecordReader {
         fields.skip(1);
         int length = fields.getInt(0, Integer.MAX_VALUE);
         long id = fields.getCounter();
-        RecordType type = TYPES.get(ordinal);
-        boolean hasDetail = type.isAnswer() && type != RecordType.REPLY;
-        byte[] payload = length > (hasDetail ? DETAIL_LIMIT_BYTES : limitBytes) ? null : allocate(length);
-        current = new Received(type, id, fields.getRawText(subjectBytes), length, payload);
+        Received bare = new Received(TYPES.get(ordinal), id, fields.getRawText(subjectBytes), length, null);
+        current = keeps.test(bare) ? new Received(bare.type(), id, bare.subject(), length, allocate(length)) : bare;
         filled = 0;
     }
 

@@ -25,7 +25,7 @@ final class ReliableLink {
 
     private static final long IN_FLIGHT_LIMIT_BYTES = 4 << 20;
 
-    /** Less is acknowledged by the next frame in the other direction. Must not exceed the smallest congestion window. */
+    /** A sender asks for an acknowledgement when this much is in flight. It must not exceed the smallest congestion window. */
     static final long ACKNOWLEDGED_BYTES = 8 << 10;
 
     private static final int FIRST_ATTEMPT = 1;

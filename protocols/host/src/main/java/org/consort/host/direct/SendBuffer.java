@@ -30,14 +30,14 @@ final class SendBuffer {
 
     private final SlabPool pool;
 
-    /** The appending thread's: the segment that contains the next byte, or ends before it. */
+    /** The segments in which the written and the published bytes end. Only the appending thread uses them. */
     private Segment last;
 
     private Segment lastPublished;
     private long written;
     private volatile long end;
 
-    /** The group's thread's. */
+    /** Only the group's thread uses it. */
     private Segment first;
 
     SendBuffer(SlabPool pool) {
@@ -53,13 +53,20 @@ final class SendBuffer {
         return end;
     }
 
-    /** Writes a record behind the last published one, and returns the offset after it. A record that was not published is overwritten. */
+    /** Writes a record behind the last published one. Returns the offset after it, or -1 if there is no memory. */
     long write(ByteBuffer header, ByteBuffer payload) {
         written = end;
         last = lastPublished;
-        write(header);
-        write(payload);
-        return written;
+        try {
+            write(header);
+            write(payload);
+            return written;
+        } catch (OutOfMemoryError e) {
+            last = lastPublished;
+            release(last.next);
+            last.next = null;
+            return -1;
+        }
     }
 
     /** Adds the record that was just written to the stream. */
@@ -118,7 +125,11 @@ final class SendBuffer {
 
     /** Frees everything. No thread may append any more. */
     void close() {
-        for (Segment segment = first; segment != null; segment = segment.next) {
+        release(first);
+    }
+
+    private static void release(@Nullable Segment from) {
+        for (Segment segment = from; segment != null; segment = segment.next) {
             segment.slab.release();
         }
     }
