@@ -130,7 +130,7 @@ final class DatabaseHandlers {
         byte[] value = request.bytes();
         Database database = request.model(Database.class);
         String table = request.variable("table");
-        protectJobs(request, table);
+        protectWrite(request, table);
         return acked(Outcomes.done(
                 request,
                 () -> revision.isPresent()
@@ -141,14 +141,22 @@ final class DatabaseHandlers {
     private static ApiResponse delete(ApiRequest request) throws InterruptedException {
         Key key = key(request);
         Database database = request.model(Database.class);
-        protectJobs(request, request.variable("table"));
+        protectWrite(request, request.variable("table"));
         return acked(Outcomes.done(request, () -> database.delete(request.variable("table"), key)));
     }
 
     /** The scheduler's rows contain commands that members will run, and their environment variables, so access requires a token. So do locks, which stop it. */
-    static void protectJobs(ApiRequest request, String table) {
+    private static void protectJobs(ApiRequest request, String table) {
         if (table.startsWith("scheduler.")) {
             request.wantToken(JobHandlers.COMMANDS);
+        }
+    }
+
+    /** A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID twice. */
+    static void protectWrite(ApiRequest request, String table) {
+        protectJobs(request, table);
+        if (table.startsWith("objects.")) {
+            request.wantToken("table '" + table + "' belongs to the locks, counters and queues of applications");
         }
     }
 
@@ -161,7 +169,7 @@ final class DatabaseHandlers {
         Transaction transaction = request.ask(() -> TransactionJson.transaction(request.fields()));
         for (TransactionStep step : transaction.steps()) {
             if (step instanceof TransactionStep.OnTable onTable) {
-                protectJobs(request, onTable.table());
+                protectWrite(request, onTable.table());
             }
         }
         Database database = request.model(Database.class);

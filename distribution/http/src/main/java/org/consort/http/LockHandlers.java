@@ -67,7 +67,7 @@ final class LockHandlers {
                 Optional.of(fields.millis("leaseMillis").orElse(LEASE)),
                 Optional.of(timeout),
                 Optional.empty()));
-        request.scopes().forEach(scope -> DatabaseHandlers.protectJobs(apiRequest, scope.table()));
+        request.scopes().forEach(scope -> DatabaseHandlers.protectWrite(apiRequest, scope.table()));
         Database database = apiRequest.model(Database.class);
         CompletableFuture<Outcome<LockHandle>> locked = Outcome.of(apiRequest.ask(() -> database.lock(request)));
         return ApiResponse.later(
@@ -116,8 +116,14 @@ final class LockHandlers {
                 Outcomes.done(request, () -> database.unlock(grant)).receipt(), Map.of());
     }
 
-    private static LockHandle grant(ApiRequest request) {
+    private static LockHandle grant(ApiRequest request) throws InterruptedException {
         String token = request.query().text("token").orElseThrow(() -> Query.missing("token"));
-        return request.ask(() -> TransactionJson.grant(Long.parseLong(request.variable("lock")), token));
+        LockHandle grant = request.ask(() -> TransactionJson.grant(Long.parseLong(request.variable("lock")), token));
+        // A fencing token is no secret, and the holder would not learn that its lock is gone.
+        Outcomes.done(request, request.model(Database.class)::locks).value().stream()
+                .filter(info -> info.lock() == grant.lock())
+                .flatMap(info -> info.scopes().stream())
+                .forEach(scope -> DatabaseHandlers.protectWrite(request, scope.table()));
+        return grant;
     }
 }

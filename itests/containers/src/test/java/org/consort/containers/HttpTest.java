@@ -237,6 +237,7 @@ class HttpTest {
                 401,
                 status(new Curl(
                         "POST", server + GROUPS + "/locks", "{\"scopes\": [{\"table\": \"scheduler.jobs\"}]}")));
+        objectsNeedAToken(server + GROUPS);
         String open = "{\"protocol\": \"ring\", \"security\": \"encrypted\"}";
         assertEquals(401, status(new Curl("PUT", server + GROUPS + "/stack", open)));
         String plain = "{\"protocol\": \"ring\", \"transport\": \"plain\"}";
@@ -244,6 +245,19 @@ class HttpTest {
         invalidFilesDoNotCloseTheGroup(homes.get(1));
         submit(0, "end", "end");
         assertEquals(List.of("begin", "end"), messagesUntil(1, "end"));
+    }
+
+    private void objectsNeedAToken(String group) throws Exception {
+        String admin = "any:" + PASSWORD;
+        String scope = "{\"scopes\": [{\"table\": \"objects.locks\"}]}";
+        ask(new Curl("PUT", group + "/tables/objects.locks", "", admin));
+        assertEquals(401, status(new Curl("DELETE", group + "/tables/objects.locks/row?key=x", "")));
+        assertEquals(401, status(new Curl("POST", group + "/locks", scope)));
+        JsonNode lock = new ObjectMapper().readTree(ask(new Curl("POST", group + "/locks", scope, admin)));
+        String held = group + "/locks/" + lock.path("lock").asText() + "?token="
+                + lock.path("token").asText();
+        assertEquals(401, status(new Curl("DELETE", held, "")));
+        assertEquals(200, status(new Curl("DELETE", held, "", admin)));
     }
 
     private static void invalidFilesDoNotCloseTheGroup(TestHome home) throws Exception {
