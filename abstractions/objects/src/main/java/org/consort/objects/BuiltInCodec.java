@@ -48,11 +48,20 @@ record BuiltInCodec<T>(Class<T> type) implements Codec<T> {
             return type.cast(bytes);
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        Object value = ENCODING.read(in, type);
+        Object value;
+        try {
+            value = ENCODING.read(in, type);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(otherType(), e);
+        }
         if (value == null || in.hasRemaining()) {
-            throw new IllegalArgumentException("the stored bytes are not a " + type.getName()
-                    + ": use the same type for this object on all members");
+            throw new IllegalArgumentException(otherType());
         }
         return type.cast(value);
+    }
+
+    private String otherType() {
+        return "the stored bytes are not a " + type.getName()
+                + ": use the same type for this object on all members. A record whose components may change needs a Codec";
     }
 }

@@ -368,7 +368,15 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     private V value(Row row) {
-        return requireNonNull(values.decode(Table.bytes(row)), "the codec has decoded a value as null");
+        try {
+            return requireNonNull(values.decode(Table.bytes(row)), "the codec has decoded a value as null");
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "can't decode the value of key " + row.key() + " in table '" + table.name()
+                            + "'. If a write was to return it as the previous value, that write has taken effect. Cause: "
+                            + e.getMessage(),
+                    e);
+        }
     }
 
     private @Nullable V valueOrNull(Optional<Row> row) {

@@ -61,7 +61,13 @@ final class Threads {
         };
         return () -> {
             if (triggers.getAndIncrement() == 0) {
-                LISTENERS.execute(runs);
+                try {
+                    LISTENERS.execute(runs);
+                } catch (OutOfMemoryError e) {
+                    // There is no thread. The next trigger tries again.
+                    triggers.set(0);
+                    throw e;
+                }
             }
         };
     }

@@ -114,6 +114,17 @@ class DistributedMapTest {
     }
 
     @Test
+    void a_value_of_another_type_is_reported_with_its_key_and_can_be_replaced() {
+        map("a").put("k", 1L);
+        Map<String, Point> points = DistributedMap.of(consort.group("a"), "m", String.class, Point.class);
+        Point point = new Point(1, List.of());
+        String message = assertThrows(IllegalArgumentException.class, () -> points.put("k", point))
+                .getMessage();
+        assertTrue(message.matches(".*key k in table 'map.m'.*has taken effect.*Point.*"), message);
+        assertEquals(point, points.get("k"));
+    }
+
+    @Test
     void iterators_and_clear_handle_more_rows_than_a_page_or_a_transaction() {
         DistributedMap<String, Long> map = map("a");
         map.put("0", 0L);

@@ -413,7 +413,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             List<String> carried =
                     models.apis().keySet().stream().map(Class::getName).toList();
             return new IllegalArgumentException(
-                    "group " + name() + " has no model " + type.getName() + "; its models are " + carried);
+                    "group " + name() + " has no model " + type.getName() + "; its models are " + carried
+                            + ". Install that model on all members, and add it to the setting 'abstractions' if that is set");
         }));
     }
 
