@@ -75,7 +75,7 @@ public interface Messenger {
     CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout);
 
     /**
-     * Asks one member of the current view, which may be this node (anycast). It is chosen at random. If a member has certainly not executed the
+     * Asks one member of the current view, which may be this node (anycast). It is chosen at random, and suspected members come last. If a member has certainly not executed the
      * request, for example because it has no receiver, another one is asked. So at most one member executes it.
      *
      * @param timeout for all attempts together

@@ -159,11 +159,8 @@ final class DirectMessagesWorkload implements Application {
         return calls.stream().noneMatch(DirectMessagesWorkload::hangs);
     }
 
-    /** A message has no timeout. Its member may be dead, and a blocked group can't remove it from the view. */
     private static boolean hangs(Call call) {
-        boolean mayWait =
-                call.kind.compareTo(Kind.REPLY) < 0 && call.caller.group().state() == Group.State.BLOCKED;
-        return call.outcome.isEmpty() && call.caller.runs() && !mayWait;
+        return call.outcome.isEmpty() && call.caller.runs();
     }
 
     /** The first violation, at the end of the run. */

@@ -142,7 +142,7 @@ class DirectMessagesTest {
         assertUnknown("broken", await(fromAToB().ask(bytes("throw"), TIMEOUT)));
         long begin = cluster.network.nowNanos();
         assertUnknown("timeout", await(fromAToB().ask(bytes("ignore"), Duration.ofMillis(30))));
-        assertEquals(30, (cluster.network.nowNanos() - begin) / 1_000_000, 1);
+        assertEquals(30, (cluster.network.nowNanos() - begin) / 1e6, 1);
     }
 
     @Test
@@ -262,6 +262,28 @@ class DirectMessagesTest {
         assertUnknown("has left the view", await(sent));
         assertNotExecuted(Reason.NO_SUCH_TARGET, await(stuck));
         assertNotExecuted(Reason.NO_SUCH_TARGET, await(b.send(bytes(""))));
+    }
+
+    @Test
+    void a_message_to_an_unreachable_member_ends_even_if_no_view_follows() {
+        cluster.startAll("a", "b");
+        List<String> seen = new ArrayList<>();
+        for (String name : List.of("a", "b")) {
+            receiveAt(name, message -> {
+                seen.add(name + UTF_8.decode(message.payload()));
+                message.reply(bytes(name));
+            });
+        }
+        cluster.network.cutBoth("at-a", "at-b");
+        assertUnknown("unreachable", await(fromAToB().send(bytes("1"))));
+        assertEquals(2, cluster.group("a").view().size());
+        for (int i = 0; i < 20; i++) {
+            assertEquals("a", text(await(cluster.group("a").askAny(bytes(""), TIMEOUT))));
+        }
+        seen.clear();
+        cluster.network.heal();
+        assertTrue(await(fromAToB().send(bytes("2"))).isDone());
+        assertEquals(List.of("b1", "b2"), seen);
     }
 
     @Test

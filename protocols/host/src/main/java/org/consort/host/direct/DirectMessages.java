@@ -202,10 +202,11 @@ public final class DirectMessages implements MembershipListener {
         }
     }
 
-    public void tick() {
-        if (isUsed) {
-            sessions.values().forEach(session -> session.link.tick());
-        }
+    public void tick(long nowNanos) {
+        sessions.forEach((member, session) -> {
+            Peer peer = peers.find(member);
+            session.tick(peer != null && peer.reportedSuspect, nowNanos);
+        });
     }
 
     /** Ends the requests whose time is over. */

@@ -95,7 +95,7 @@ public final class GroupMessenger implements Messenger {
 
     @Override
     public CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout) {
-        return request(payload, timeout, this::askEach);
+        return request(payload, timeout, (all, ask) -> askEach(all.keySet(), ask));
     }
 
     @Override
@@ -125,8 +125,13 @@ public final class GroupMessenger implements Messenger {
                 .put(payload.duplicate())
                 .flip();
         return request(copy, timeout, (all, ask) -> {
-            List<MemberId> members = new ArrayList<>(all);
+            List<MemberId> members = new ArrayList<>(all.keySet());
             Collections.shuffle(members, new Random(owner.random()));
+            List<MemberId> suspected = members.stream()
+                    .filter(member -> requireNonNull(all.get(member)).isSuspected())
+                    .toList();
+            members.removeAll(suspected);
+            members.addAll(suspected);
             CompletableFuture<ByteBuffer> result = owner.future();
             askInTurn(members, ask, result, null);
             return result;
@@ -166,7 +171,9 @@ public final class GroupMessenger implements Messenger {
 
     /** @param how gets the members of the view */
     private <T> CompletableFuture<T> request(
-            ByteBuffer payload, Duration timeout, BiFunction<Collection<MemberId>, Ask, CompletableFuture<T>> how) {
+            ByteBuffer payload,
+            Duration timeout,
+            BiFunction<Map<MemberId, PeerSession>, Ask, CompletableFuture<T>> how) {
         requireNonNull(payload, "payload");
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("invalid timeout " + timeout + ": it must be positive");
@@ -175,7 +182,7 @@ public final class GroupMessenger implements Messenger {
             long deadlineNanos =
                     direct.now() + (timeout.compareTo(LONGEST_TIMEOUT) < 0 ? timeout : LONGEST_TIMEOUT).toNanos();
             return how.apply(
-                    sessions.keySet(),
+                    sessions,
                     member -> call(sessions, member, session -> session.ask(subjectBytes, payload, deadlineNanos)));
         });
     }

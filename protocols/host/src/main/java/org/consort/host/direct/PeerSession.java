@@ -47,6 +47,7 @@ final class PeerSession implements ReceivedMessage.Answers {
     private static final int REQUEST_LIMIT = 1 << 16;
     private static final long REPORT_BYTES = 256 << 10;
     private static final long QUEUED_REPLY_BYTES = 128 << 20;
+    private static final int UNREACHABLE_SUSPICIONS = 5;
     private static final int DETAIL_LIMIT = 1000;
     private static final byte[] NO_SUBJECT = {};
     private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -94,11 +95,14 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     // Written by the group's thread.
     private long lastIdReceived;
+    private long reachedNanos;
+    private volatile boolean isSuspected;
 
     PeerSession(MemberId peer, Shared shared, ReliableLink.Output output) {
         this.peer = peer;
         this.shared = shared;
         this.context = shared.context();
+        this.reachedNanos = context.now();
         this.limitBytes = context.settings().bounds().messageBytes();
         this.buffer = new SendBuffer(shared.pool());
         this.link = new ReliableLink(buffer, new RecordReader(this::keeps, this::received)::read, output);
@@ -250,6 +254,33 @@ final class PeerSession implements ReceivedMessage.Answers {
         }
         queuedReplyBytes.addAndGet(record.replyBytes());
         inbox.add(record);
+    }
+
+    /** A group does not always remove a member that this one can't reach, so messages can't rely on a view to end them. */
+    void tick(boolean suspected, long nowNanos) {
+        isSuspected = suspected;
+        if (link.tick(!messages.isEmpty(), nowNanos) || messages.isEmpty()) {
+            reachedNanos = nowNanos;
+        } else if (nowNanos - reachedNanos
+                > UNREACHABLE_SUSPICIONS * context.settings().timing().suspicionNanos()) {
+            ConsortException unknown = new OutcomeUnknownException(
+                    peer + " has been unreachable for " + (nowNanos - reachedNanos) / 1_000_000
+                            + " ms. It still gets the message if the link returns before one of the two leaves the view");
+            long until = lastId;
+            reachedNanos = nowNanos;
+            shared.delivery().execute(() -> {
+                for (PendingCall<Void> call = messages.peek();
+                        call != null && call.id <= until;
+                        call = messages.peek()) {
+                    messages.remove().future.completeExceptionally(unknown);
+                }
+            });
+        }
+    }
+
+    /** Any thread. */
+    boolean isSuspected() {
+        return isSuspected;
     }
 
     /** Has the delivery thread empty the inbox, unless it does so already. */

@@ -23,17 +23,18 @@ final class ReliableLink {
         boolean offer(Frame frame);
     }
 
-    private static final long IN_FLIGHT_LIMIT_BYTES = 4 << 20;
+    private static final long IN_FLIGHT_LIMIT_BYTES = 1 << 20;
 
     /** A sender asks for an acknowledgement when this much is in flight. It must not exceed the smallest congestion window. */
     static final long ACKNOWLEDGED_BYTES = 8 << 10;
 
+    private static final long IDLE_NANOS = 200_000_000;
     private static final int FIRST_ATTEMPT = 1;
 
     private final SendBuffer buffer;
     private final Consumer<ByteReader> input;
     private final Output output;
-    private final CongestionWindow window = new CongestionWindow(IN_FLIGHT_LIMIT_BYTES);
+    private CongestionWindow window = new CongestionWindow(IN_FLIGHT_LIMIT_BYTES);
 
     private long sent;
     private long highestSent;
@@ -41,6 +42,8 @@ final class ReliableLink {
     private long acknowledgedAtTick = -1;
     private int attempt = FIRST_ATTEMPT;
     private boolean probeDue;
+    private long timedNanos;
+    private boolean isHeard;
 
     private long received;
     private int attemptWithGap;
@@ -76,6 +79,7 @@ final class ReliableLink {
         int gap = in.getInt(0, attempt);
         int theirAttempt = in.getInt(FIRST_ATTEMPT, Integer.MAX_VALUE);
         long offset = in.getCounter();
+        isHeard = true;
         if (theirReceived > acknowledged) {
             acknowledged = theirReceived;
             sent = Math.max(sent, theirReceived);
@@ -98,9 +102,26 @@ final class ReliableLink {
         }
     }
 
-    void tick() {
-        probeDue = acknowledged < sent && acknowledged == acknowledgedAtTick;
+    /**
+     * Returns whether the other member has shown since the last tick that it gets this member's frames.
+     *
+     * @param isAwaited whether to ask for such a sign even if everything is acknowledged
+     */
+    boolean tick(boolean isAwaited, long nowNanos) {
+        boolean isComplete = acknowledged == buffer.end();
+        boolean hasProgress = acknowledged != acknowledgedAtTick;
+        boolean isReachable = hasProgress || isComplete && isHeard;
+        probeDue = !hasProgress && (acknowledged < sent || isAwaited);
         acknowledgedAtTick = acknowledged;
+        isHeard = false;
+        // Slow start, as in TCP (RFC 5681): an old window says nothing about the path.
+        boolean isIdle = window.bytes() > 4 * ACKNOWLEDGED_BYTES
+                && 2 * (sent - acknowledged) < window.bytes()
+                && nowNanos - timedNanos > IDLE_NANOS;
+        if (isIdle || window.isOverdue(nowNanos)) {
+            window = new CongestionWindow(IN_FLIGHT_LIMIT_BYTES);
+        }
+        return isReachable;
     }
 
     /** Sends what the window and the link have room for. */
@@ -116,7 +137,9 @@ final class ReliableLink {
             }
             sent += length;
             highestSent = Math.max(highestSent, sent);
-            if (acknowledgeNow) {
+            // Small bursts must not open the window: a traffic shaper lets them pass at any speed (RFC 7661).
+            if (acknowledgeNow && 2 * inFlight >= window.bytes()) {
+                timedNanos = nowNanos;
                 window.sent(sent, inFlight, 0, nowNanos);
             }
         }

@@ -595,7 +595,7 @@ public final class LocalMember {
             storage.tick(now);
             recovery.tick(now, joiner.receiver().map(StateReceiver::readySinceNanos));
             reads.tick(now);
-            direct.tick();
+            direct.tick(now);
             crashReports.tick(now);
             forcedChange.tick(now);
             if (context.phase() == Phase.JOINING) {

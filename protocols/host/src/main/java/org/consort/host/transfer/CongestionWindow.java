@@ -60,6 +60,11 @@ public final class CongestionWindow {
         }
     }
 
+    /** Whether the timed chunk is so late that the path has probably become much slower. */
+    public boolean isOverdue(long nowNanos) {
+        return timedOffset != NONE && baseNanos != NONE && nowNanos - timedNanos > 2 * baseNanos + INTERVAL_NANOS;
+    }
+
     /** Chunks were lost, so the answer to the timed one says nothing about the path. */
     public void lost() {
         timedOffset = NONE;
