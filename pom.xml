@@ -45,6 +45,7 @@
     <module>abstractions/control</module>
     <module>abstractions/database</module>
     <module>abstractions/equilibrium</module>
+    <module>abstractions/collectives</module>
     <module>abstractions/features</module>
     <module>abstractions/memory</module>
     <module>abstractions/services</module>
@@ -160,6 +161,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-equilibrium</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-collectives</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -50,7 +50,7 @@
           <groups>
             <group>
               <title>For users</title>
-              <packages>org.consort:org.consort.control*:org.consort.database*:org.consort.equilibrium*:org.consort.memory*:org.consort.scheduler*:org.consort.service*</packages>
+              <packages>org.consort:org.consort.collectives*:org.consort.control*:org.consort.database*:org.consort.equilibrium*:org.consort.memory*:org.consort.scheduler*:org.consort.service*</packages>
             </group>
             <group>
               <title>For authors of protocols, transports and models</title>

@@ -83,6 +83,11 @@
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>
+        <artifactId>consort-collectives</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
         <artifactId>consort-features</artifactId>
         <version>${project.version}</version>
       </dependency>

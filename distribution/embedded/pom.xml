@@ -59,6 +59,11 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-collectives</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-features</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -87,6 +87,11 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-collectives</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-features</artifactId>
       <scope>test</scope>
     </dependency>

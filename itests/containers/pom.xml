@@ -109,6 +109,11 @@
       <artifactId>consort-equilibrium</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-collectives</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Reads the files for Kubernetes. -->
     <dependency>
       <groupId>org.yaml</groupId>

@@ -49,6 +49,10 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-collectives</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-features</artifactId>
     </dependency>
     <dependency>

@@ -109,7 +109,8 @@ class DocumentsTest {
                 "docs/extending.md",
                 "docs/abstractions/objects.md",
                 "docs/testing-applications.md",
-                "docs/messages.md"
+                "docs/messages.md",
+                "docs/abstractions/collectives.md"
             })
     void every_example_stands_in_a_source_that_is_compiled(String page) {
         String text = Repository.text(Repository.root().resolve(page));

@@ -1,0 +1,51 @@
+package org.consort.collectives.machine;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.consort.collectives.Collectives;
+import org.consort.models.Names;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+
+/**
+ * What a member tells the group about one communicator. A log entry is a sequence of commands.
+ *
+ * <p>Commands name no operation number. A member's commands stay in order, and it sends {@code RECOVER} after all that concern the failed communicator.
+ * So none can arrive late.
+ *
+ * @param token identifies one call of {@link Collectives#join} at the member
+ * @param body depends on the type
+ */
+record Command(Type type, String name, long token, ByteBuffer body) {
+
+    enum Type {
+        /** The body is the size and the mode. */
+        JOIN,
+        /** The body is a {@link Contribution}. */
+        CALL,
+        /** The member has received its result of a large operation. */
+        RECEIVED,
+        /** The body is the reason. */
+        REVOKE,
+        RECOVER,
+        LEAVE
+    }
+
+    private static final int BODY_LIMIT_BYTES = 2 * Contribution.INLINE_LIMIT_BYTES;
+
+    static Command of(Type type, String name, long token, Consumer<ByteWriter> body) {
+        ByteWriter out = new ByteWriter();
+        body.accept(out);
+        return new Command(type, name, token, out.buffer());
+    }
+
+    /** The body is a view of the reader's bytes. */
+    static Command read(ByteReader in) {
+        return new Command(
+                Operation.constant(Type.values(), in), Names.read(in), in.getLong(), in.getBytesView(BODY_LIMIT_BYTES));
+    }
+
+    ByteWriter write(ByteWriter out) {
+        return Names.write(out.putByte(type.ordinal()), name).putLong(token).putBytes(body.duplicate());
+    }
+}

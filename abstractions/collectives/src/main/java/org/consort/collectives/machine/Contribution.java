@@ -1,0 +1,47 @@
+package org.consort.collectives.machine;
+
+import org.consort.collectives.Communicator;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+
+/**
+ * One member's call of an operation, as it stands in the log.
+ *
+ * @param length of its data, in bytes
+ * @param inline its data if that is small, and otherwise empty
+ */
+@SuppressWarnings("ArrayRecordComponent") // Nothing changes or compares the array.
+record Contribution(Operation operation, int length, byte[] inline) {
+
+    /** Up to this size, data goes through the log. */
+    static final int INLINE_LIMIT_BYTES = 4096;
+
+    static Contribution of(Operation operation, byte[] data) {
+        return new Contribution(operation, data.length, data.length <= INLINE_LIMIT_BYTES ? data : new byte[0]);
+    }
+
+    static Contribution read(ByteReader in) {
+        Operation operation = Operation.read(in);
+        int length = in.getInt(0, Communicator.DATA_LIMIT_BYTES);
+        in.check(length % operation.type().bytes == 0, "a part of an element");
+        return new Contribution(operation, length, in.getRaw(length <= INLINE_LIMIT_BYTES ? length : 0));
+    }
+
+    void write(ByteWriter out) {
+        operation.write(out);
+        out.putInt(length).putRaw(inline);
+    }
+
+    boolean isInline() {
+        return length <= INLINE_LIMIT_BYTES;
+    }
+
+    boolean agreesWith(Contribution other) {
+        return operation.equals(other.operation) && (!operation.reduces() || length == other.length);
+    }
+
+    @Override
+    public String toString() {
+        return operation + " (" + length / operation.type().bytes + " elements)";
+    }
+}

@@ -1,0 +1,216 @@
+package org.consort.collectives.machine;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.Buffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.consort.ConsortException;
+import org.consort.MemberId;
+import org.consort.Outcome;
+import org.consort.collectives.Communicator;
+import org.consort.collectives.Reduction;
+import org.consort.collectives.machine.Operation.Kind;
+import org.consort.spi.ValueFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Communicator} that the application holds. It checks and copies the arguments on the caller's thread, and hands each call to its participant. */
+final class LocalCommunicator implements Communicator {
+
+    private static final int CALL_LIMIT = 1024;
+
+    final Ranks ranks;
+
+    /** Why no further operation can succeed. Callback thread. */
+    @Nullable
+    ConsortException failure;
+
+    /** Whether this member has revoked it. Callback thread. */
+    boolean isRevoked;
+
+    private final Participants node;
+    private final Participant participant;
+    private final int rank;
+    private final AtomicInteger outstanding = new AtomicInteger();
+    private final AtomicReference<@Nullable CompletableFuture<Communicator>> recovered = new AtomicReference<>();
+
+    /** An operation that has not completed. Callback thread. */
+    final class Call<R> {
+        final Operation operation;
+
+        /** This member's copy. A reduction changes it. */
+        final byte[] data;
+
+        private final Function<List<byte[]>, R> decoder;
+        private final CompletableFuture<R> future = node.future();
+        private @Nullable R result;
+        private volatile boolean isAnswered;
+
+        private Call(Operation operation, byte[] data, Function<List<byte[]>, R> decoder) {
+            this.operation = operation;
+            this.data = data;
+            this.decoder = decoder;
+        }
+
+        /** Builds the result before the group decides, so that a lack of memory fails the operation at all members. */
+        void prepare(List<byte[]> arrays) {
+            result = decoder.apply(arrays);
+        }
+
+        void succeed() {
+            answer();
+            future.complete(result);
+        }
+
+        void fail(ConsortException why) {
+            answer();
+            future.completeExceptionally(why);
+        }
+
+        private void answer() {
+            isAnswered = true;
+            outstanding.decrementAndGet();
+        }
+    }
+
+    LocalCommunicator(Participants node, Participant participant, Ranks ranks) {
+        this.node = node;
+        this.participant = participant;
+        this.ranks = ranks;
+        this.rank = ranks.rankOf(node.self());
+    }
+
+    @Override
+    public long id() {
+        return ranks.index();
+    }
+
+    @Override
+    public int rank() {
+        return rank;
+    }
+
+    @Override
+    public int size() {
+        return ranks.size();
+    }
+
+    @Override
+    public Map<Integer, MemberId> members() {
+        return ranks.members();
+    }
+
+    @Override
+    public Set<Integer> newRanks() {
+        return ranks.newRanks();
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // The only value of Void.
+    public CompletableFuture<Void> barrier() {
+        return call(new Operation(Kind.BARRIER, ElementType.BYTE, Reduction.SUM, 0), new byte[0], arrays -> null);
+    }
+
+    @Override
+    public <A> CompletableFuture<A> broadcast(A data, int root) {
+        return single(Kind.BROADCAST, data, Reduction.SUM, root);
+    }
+
+    @Override
+    public <A> CompletableFuture<A> scatter(A data, int root) {
+        return single(Kind.SCATTER, data, Reduction.SUM, root);
+    }
+
+    @Override
+    public <A> CompletableFuture<List<A>> gather(A data, int root) {
+        return list(Kind.GATHER, data, root);
+    }
+
+    @Override
+    public <A> CompletableFuture<List<A>> allGather(A data) {
+        return list(Kind.ALL_GATHER, data, 0);
+    }
+
+    @Override
+    public <A> CompletableFuture<A> reduce(A data, Reduction reduction, int root) {
+        return single(Kind.REDUCE, data, reduction, root);
+    }
+
+    @Override
+    public <A> CompletableFuture<A> allReduce(A data, Reduction reduction) {
+        return single(Kind.ALL_REDUCE, data, reduction, 0);
+    }
+
+    private <A> CompletableFuture<A> single(Kind kind, A data, Reduction reduction, int root) {
+        Operation operation = new Operation(
+                kind, ElementType.of(requireNonNull(data, "data")), requireNonNull(reduction, "reduction"), root);
+        Function<byte[], A> decoder = decoder(operation.type(), data);
+        return call(operation, data, arrays -> decoder.apply(arrays.get(0)));
+    }
+
+    private <A> CompletableFuture<List<A>> list(Kind kind, A data, int root) {
+        Operation operation = new Operation(kind, ElementType.of(requireNonNull(data, "data")), Reduction.SUM, root);
+        Function<byte[], A> decoder = decoder(operation.type(), data);
+        return call(operation, data, arrays -> arrays.stream().map(decoder).toList());
+    }
+
+    @SuppressWarnings("unchecked") // The result has the type of the data.
+    private static <A> Function<byte[], A> decoder(ElementType type, A data) {
+        boolean asBuffer = data instanceof Buffer;
+        return bytes -> (A) type.decode(bytes, asBuffer);
+    }
+
+    private <R> CompletableFuture<R> call(Operation operation, Object data, Function<List<byte[]>, R> decoder) {
+        if (operation.hasRoot() && !members().containsKey(operation.root())) {
+            throw new IllegalArgumentException("invalid root " + operation.root() + ": the ranks with a member are "
+                    + members().keySet());
+        }
+        boolean isIgnored =
+                (operation.kind() == Kind.BROADCAST || operation.kind() == Kind.SCATTER) && rank != operation.root();
+        Call<R> call =
+                new Call<>(operation, isIgnored ? new byte[0] : operation.type().encode(data), decoder);
+        if (outstanding.incrementAndGet() > CALL_LIMIT) {
+            outstanding.decrementAndGet();
+            return ValueFuture.failed(new Outcome.NotExecuted<>(
+                    Outcome.Reason.BUSY,
+                    CALL_LIMIT + " operations are outstanding: wait for one of them, and repeat this call"));
+        }
+        node.execute(() -> participant.call(this, call));
+        var unused = call.future.whenComplete((result, thrown) -> {
+            if (!call.isAnswered) {
+                revoke("a caller has given up waiting for " + operation);
+            }
+        });
+        return call.future;
+    }
+
+    @Override
+    public void revoke(String why) {
+        requireNonNull(why, "why");
+        node.execute(() -> participant.revoke(this, why));
+    }
+
+    @Override
+    public CompletableFuture<Communicator> recover() {
+        CompletableFuture<Communicator> next = node.future();
+        if (recovered.compareAndSet(null, next)) {
+            node.execute(() -> participant.recover(this, next));
+        }
+        return requireNonNull(recovered.get());
+    }
+
+    @Override
+    public void close() {
+        node.execute(participant::close);
+    }
+
+    @Override
+    public String toString() {
+        return "rank " + rank + " of " + members();
+    }
+}

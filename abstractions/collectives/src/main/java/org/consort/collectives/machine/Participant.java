@@ -1,0 +1,280 @@
+package org.consort.collectives.machine;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.consort.ConsortException;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.OutcomeUnknownException;
+import org.consort.RejectedException;
+import org.consort.collectives.CollectiveError;
+import org.consort.collectives.Collectives;
+import org.consort.collectives.Communicator;
+import org.consort.collectives.FailureMode;
+import org.consort.models.Names;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.jspecify.annotations.Nullable;
+
+/** This member in one communicator, from its call of {@link Collectives#join} until it closes it. Callback thread. */
+final class Participant {
+
+    private static final int REASON_LIMIT = 200;
+
+    private final Participants node;
+    private final String name;
+    private final long token;
+    private final FailureMode mode;
+
+    /** The first one is running. */
+    private final Deque<LocalCommunicator.Call<?>> calls = new ArrayDeque<>();
+
+    /** Null before the first start. */
+    private @Nullable LocalCommunicator current;
+
+    /** The caller of {@code join} or {@code recover}. */
+    private @Nullable CompletableFuture<Communicator> starting;
+
+    private long completed;
+    private @Nullable RingTransfer transfer;
+
+    /** Chunks that have overtaken the log. */
+    private final List<ByteReader> early = new ArrayList<>();
+
+    private @Nullable ConsortException ended;
+
+    Participant(Participants node, String name, long token, FailureMode mode) {
+        this.node = node;
+        this.name = name;
+        this.token = token;
+        this.mode = mode;
+    }
+
+    long token() {
+        return token;
+    }
+
+    private void submit(Command.Type type, Consumer<ByteWriter> body) {
+        node.submit(Command.of(type, name, token, body));
+    }
+
+    // ---- the application's calls
+
+    void join(int size, CompletableFuture<Communicator> joined) {
+        submit(Command.Type.JOIN, body -> body.putInt(size).putByte(mode.ordinal()));
+        awaitStart(joined);
+    }
+
+    private void awaitStart(CompletableFuture<Communicator> caller) {
+        starting = caller;
+        var unused = caller.whenComplete((result, failure) -> node.execute(this::closeIfCancelled));
+    }
+
+    /** Closes the communicator if the caller of {@code join} or {@code recover} has given up. */
+    void closeIfCancelled() {
+        if (starting != null && starting.isDone()) {
+            close();
+        }
+    }
+
+    void call(LocalCommunicator on, LocalCommunicator.Call<?> call) {
+        if (on.failure != null) {
+            call.fail(on.failure);
+            return;
+        }
+        calls.add(call);
+        if (calls.size() == 1) {
+            callNext();
+        }
+    }
+
+    private void callNext() {
+        LocalCommunicator.Call<?> next = calls.peek();
+        if (next != null) {
+            submit(Command.Type.CALL, Contribution.of(next.operation, next.data)::write);
+        }
+    }
+
+    void revoke(LocalCommunicator on, String why) {
+        if (on.failure == null && !on.isRevoked) {
+            on.isRevoked = true;
+            submit(Command.Type.REVOKE, body -> body.putText(why.substring(0, Math.min(why.length(), REASON_LIMIT))));
+        }
+    }
+
+    void recover(LocalCommunicator from, CompletableFuture<Communicator> recovered) {
+        if (ended != null) {
+            recovered.completeExceptionally(ended);
+            return;
+        }
+        if (from.failure == null) {
+            revoke(from, "it has called recover()");
+        } else {
+            submit(Command.Type.RECOVER, body -> {});
+        }
+        awaitStart(recovered);
+    }
+
+    void close() {
+        end(new NotExecutedException(Outcome.Reason.REFUSED, "communicator '" + name + "' is closed"));
+    }
+
+    /** Leaves the communicator, and fails everything that waits. */
+    void end(ConsortException why) {
+        if (ended != null) {
+            return;
+        }
+        ended = why;
+        node.ended(name);
+        submit(Command.Type.LEAVE, body -> {});
+        if (why instanceof NotExecutedException && !calls.isEmpty()) {
+            calls.remove()
+                    .fail(new OutcomeUnknownException(
+                            why.detail() + "; the operation may have completed at the other members"));
+        }
+        failCalls(why);
+        CompletableFuture<Communicator> caller = starting;
+        starting = null;
+        if (caller != null) {
+            caller.completeExceptionally(why);
+        }
+    }
+
+    private void failCalls(ConsortException why) {
+        if (current != null && current.failure == null) {
+            current.failure = why;
+        }
+        endTransfer();
+        while (!calls.isEmpty()) {
+            calls.remove().fail(why);
+        }
+    }
+
+    // ---- the group's decisions
+
+    void started(Ranks ranks) {
+        completed = 0;
+        current = new LocalCommunicator(node, this, ranks);
+        CompletableFuture<Communicator> caller = requireNonNull(starting);
+        starting = null;
+        if (!caller.complete(current)) {
+            close();
+        }
+    }
+
+    void failed(CollectiveError error, String detail) {
+        failCalls(new RejectedException(error, detail));
+        if (mode == FailureMode.ABORT) {
+            end(new RejectedException(CollectiveError.ABORTED, detail + ". Its mode is ABORT, so join a new one"));
+        } else if (starting != null) {
+            submit(Command.Type.RECOVER, body -> {});
+        }
+    }
+
+    void allCalled(Map<Integer, Contribution> all) {
+        LocalCommunicator on = requireNonNull(current);
+        LocalCommunicator.Call<?> call = calls.element();
+        if (all.values().stream().allMatch(Contribution::isInline)) {
+            List<byte[]> data = IntStream.range(0, on.size())
+                    .mapToObj(rank -> all.containsKey(rank) ? all.get(rank).inline() : new byte[0])
+                    .toList();
+            call.prepare(call.operation.result(data, on.rank()));
+            return;
+        }
+        revokeIfFails(() -> {
+            RingTransfer begun = new RingTransfer(on, call, all, new Link(on.ranks));
+            transfer = begun;
+            begun.begin();
+            early.forEach(begun::received);
+            early.clear();
+        });
+    }
+
+    void completed() {
+        completed++;
+        endTransfer();
+        LocalCommunicator.Call<?> call = calls.remove();
+        callNext();
+        call.succeed();
+    }
+
+    // ---- the data of large operations
+
+    /** A sender starts only after this member's call is in the log, so a chunk is never ahead of the current operation. */
+    void received(ByteReader chunk) {
+        if (current == null
+                || calls.isEmpty()
+                || chunk.getLong() != current.ranks.index()
+                || chunk.getLong() != completed) {
+            return;
+        }
+        RingTransfer running = transfer;
+        if (running == null) {
+            early.add(chunk);
+        } else {
+            revokeIfFails(() -> running.received(chunk));
+        }
+    }
+
+    private void revokeIfFails(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            endTransfer();
+            revoke(requireNonNull(current), "it can't process the data: " + e);
+        }
+    }
+
+    private void endTransfer() {
+        if (transfer != null) {
+            transfer.stop();
+        }
+        transfer = null;
+        early.clear();
+    }
+
+    /** Connects a transfer to the other members. */
+    private final class Link implements RingTransfer.Output {
+        private final Ranks ranks;
+
+        Link(Ranks ranks) {
+            this.ranks = ranks;
+        }
+
+        @Override
+        public void send(int rank, Consumer<ByteWriter> chunk, Consumer<Outcome<Void>> then) {
+            ByteWriter out =
+                    Names.write(new ByteWriter(), name).putLong(ranks.index()).putLong(completed);
+            chunk.accept(out);
+            var unused = Outcome.of(node.messenger()
+                            .to(requireNonNull(ranks.members().get(rank)))
+                            .send(out.buffer()))
+                    .thenAccept(outcome -> {
+                        if (outcome instanceof Outcome.NotExecuted<?> refusal
+                                && refusal.reason() == Outcome.Reason.BUSY) {
+                            node.execute(() -> node.retryLater(() -> then.accept(outcome)));
+                        } else {
+                            node.execute(() -> then.accept(outcome));
+                        }
+                    });
+        }
+
+        @Override
+        public void received() {
+            submit(Command.Type.RECEIVED, body -> {});
+        }
+
+        @Override
+        public void failed(String why) {
+            revoke(requireNonNull(current), "it can't send its data: " + why);
+        }
+    }
+}

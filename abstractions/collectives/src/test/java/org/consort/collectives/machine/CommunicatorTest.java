@@ -1,0 +1,296 @@
+package org.consort.collectives.machine;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
+import java.nio.DoubleBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.consort.Outcome;
+import org.consort.collectives.CollectiveError;
+import org.consort.collectives.Collectives;
+import org.consort.collectives.Communicator;
+import org.consort.collectives.FailureMode;
+import org.consort.collectives.Reduction;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The contract of {@link Communicator}. The simulation's {@code CollectivesTest} has failures at random moments. */
+class CommunicatorTest {
+
+    private static final int LARGE = 100_003;
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(4);
+
+    private CompletableFuture<Communicator> join(String node, int size, FailureMode mode) {
+        return consort.group(node).get(Collectives.class).join("job", size, mode);
+    }
+
+    /** Joins in reverse order: ranks must follow the view. */
+    private List<Communicator> start(int size, FailureMode mode) {
+        List<CompletableFuture<Communicator>> joins = new ArrayList<>();
+        for (int i = size - 1; i >= 0; i--) {
+            joins.add(0, join(Character.toString('a' + i), size, mode));
+        }
+        return joins.stream().map(CompletableFuture::join).toList();
+    }
+
+    private static <T> List<Outcome<T>> outcomes(
+            List<Communicator> members, Function<Communicator, CompletableFuture<T>> call) {
+        return members.stream().map(call).toList().stream()
+                .map(future -> Outcome.of(future).join())
+                .toList();
+    }
+
+    private static <T> List<T> results(List<Communicator> members, Function<Communicator, CompletableFuture<T>> call) {
+        return outcomes(members, call).stream().map(Outcome::orThrow).toList();
+    }
+
+    private static void assertSameRejection(CollectiveError error, String part, List<? extends Outcome<?>> outcomes) {
+        assertEquals(1, Set.copyOf(outcomes).size(), outcomes::toString);
+        assertTrue(outcomes.get(0).isRejected(error) && outcomes.toString().contains(part), outcomes::toString);
+    }
+
+    private static long[] data(int rank, int length) {
+        return LongStream.range(0, length).map(i -> i * 10 + rank).toArray();
+    }
+
+    /** Checks the results of all operations, with each member as the root. */
+    private static void assertAllOperations(List<Communicator> members, int length) {
+        int size = members.get(0).size();
+        Set<Integer> ranks = members.get(0).members().keySet();
+        long[] sum = LongStream.range(0, length)
+                .map(i -> ranks.stream().mapToLong(rank -> i * 10 + rank).sum())
+                .toArray();
+        Object[] all = IntStream.range(0, size)
+                .mapToObj(rank -> data(rank, ranks.contains(rank) ? length * rank / 2 : 0))
+                .toArray();
+        results(members, Communicator::barrier);
+        results(members, on -> on.allReduce(data(on.rank(), length), Reduction.SUM))
+                .forEach(result -> assertArrayEquals(sum, result));
+        results(members, on -> on.allGather((long[]) all[on.rank()]))
+                .forEach(result -> assertArrayEquals(all, result.toArray()));
+        for (int root : ranks) {
+            long[] whole = data(root, length);
+            results(members, on -> on.broadcast(data(on.rank(), length), root))
+                    .forEach(result -> assertArrayEquals(whole, result));
+            List<long[]> parts = results(members, on -> on.scatter(data(on.rank(), length), root));
+            List<long[]> sums = results(members, on -> on.reduce(data(on.rank(), length), Reduction.SUM, root));
+            List<List<long[]>> gathered = results(members, on -> on.gather((long[]) all[on.rank()], root));
+            for (int i = 0; i < members.size(); i++) {
+                int rank = members.get(i).rank();
+                assertArrayEquals(
+                        Arrays.copyOfRange(whole, length * rank / size, length * (rank + 1) / size), parts.get(i));
+                assertArrayEquals(rank == root ? sum : new long[0], sums.get(i));
+                assertArrayEquals(
+                        rank == root ? all : new Object[0], gathered.get(i).toArray());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4})
+    void every_operation_has_the_right_result_for_small_and_large_data(int size) {
+        List<Communicator> members = start(size, FailureMode.ABORT);
+        assertEquals(
+                IntStream.range(0, size).boxed().toList(),
+                members.stream().map(Communicator::rank).toList());
+        for (int length : new int[] {0, 1, 512, 513, LARGE}) {
+            assertAllOperations(members, length);
+        }
+    }
+
+    @Test
+    void large_data_does_not_go_through_the_log() {
+        List<Communicator> members = start(3, FailureMode.ABORT);
+        results(members, on -> on.allReduce(new double[LARGE], Reduction.MAX));
+        assertTrue(Long.parseLong(consort.group("a").statistics().get("bytes")) < 10_000);
+    }
+
+    @Test
+    void all_element_types_and_reductions_work() {
+        List<Communicator> members = start(2, FailureMode.ABORT);
+        Map<Reduction, Integer> expected =
+                Map.of(Reduction.SUM, 2, Reduction.PRODUCT, -15, Reduction.MIN, -3, Reduction.MAX, 5);
+        for (Class<?> type : List.of(byte.class, short.class, int.class, long.class, float.class, double.class)) {
+            expected.forEach((reduction, value) -> {
+                List<Object> results = results(members, on -> {
+                    Object array = Array.newInstance(type, 2);
+                    Array.setByte(array, 1, (byte) (on.rank() == 0 ? -3 : 5));
+                    return on.allReduce(array, reduction);
+                });
+                results.forEach(
+                        result -> assertEquals((double) value, Array.getDouble(result, 1), type + " " + reduction));
+            });
+        }
+    }
+
+    @Test
+    void the_remaining_elements_of_a_buffer_are_copied() {
+        List<Communicator> members = start(2, FailureMode.ABORT);
+        DoubleBuffer direct = ByteBuffer.allocateDirect(24)
+                .asDoubleBuffer()
+                .put(new double[] {1, 2, 3})
+                .position(1);
+        CompletableFuture<DoubleBuffer> first = members.get(0).allReduce(direct, Reduction.SUM);
+        assertEquals(1, direct.position());
+        direct.put(1, 100);
+        assertArrayEquals(
+                new double[] {12, 13},
+                members.get(1).allReduce(new double[] {10, 10}, Reduction.SUM).join());
+        assertEquals(DoubleBuffer.wrap(new double[] {12, 13}), first.join());
+        assertThrows(IllegalArgumentException.class, () -> members.get(0).allGather("text"));
+        assertThrows(IllegalArgumentException.class, () -> members.get(0).broadcast(direct, 2));
+    }
+
+    @Test
+    void outstanding_operations_run_in_order_up_to_a_limit() {
+        List<Communicator> members = start(2, FailureMode.ABORT);
+        List<CompletableFuture<int[]>> ahead = IntStream.range(0, 1024)
+                .mapToObj(i -> members.get(0).broadcast(new int[] {i}, 0))
+                .toList();
+        assertInstanceOf(
+                Outcome.NotExecuted.class, Outcome.of(members.get(0).barrier()).join());
+        for (int i = 0; i < 20; i++) {
+            assertEquals(i, members.get(1).broadcast(new int[0], 0).join()[0]);
+        }
+        members.get(1).close();
+        assertTrue(Outcome.of(ahead.get(19)).join().isDone());
+        assertSameRejection(
+                CollectiveError.MEMBER_FAILED,
+                "operation 21 ",
+                List.of(
+                        Outcome.of(ahead.get(20)).join(),
+                        Outcome.of(ahead.get(1023)).join()));
+    }
+
+    private List<Communicator> survivorsOfB(int size, FailureMode mode) {
+        List<Communicator> members = new ArrayList<>(start(size, mode));
+        members.remove(1);
+        consort.kill("b");
+        assertSameRejection(
+                CollectiveError.MEMBER_FAILED,
+                "rank 1 (b) has left the view",
+                outcomes(members, Communicator::barrier));
+        return members;
+    }
+
+    @Test
+    void shrink_closes_the_gap() {
+        List<Communicator> next = results(survivorsOfB(4, FailureMode.SHRINK), Communicator::recover);
+        assertEquals(List.of(0, 1, 2), next.stream().map(Communicator::rank).toList());
+        assertEquals(3, next.get(0).size());
+        assertAllOperations(next, LARGE);
+    }
+
+    @Test
+    void blank_leaves_the_rank_empty() {
+        List<Communicator> next = results(survivorsOfB(4, FailureMode.BLANK), Communicator::recover);
+        assertEquals(List.of(0, 2, 3), next.stream().map(Communicator::rank).toList());
+        assertEquals(4, next.get(0).size());
+        assertAllOperations(next, 7);
+        assertAllOperations(next, LARGE);
+    }
+
+    @Test
+    void rebuild_waits_for_a_joiner_and_gives_it_the_rank() {
+        List<Communicator> survivors = survivorsOfB(3, FailureMode.REBUILD);
+        List<CompletableFuture<Communicator>> recovering =
+                survivors.stream().map(Communicator::recover).toList();
+        consort.start("e").joined().join();
+        assertFalse(recovering.get(0).isDone());
+        Communicator joiner = join("e", 3, FailureMode.REBUILD).join();
+        assertEquals(1, joiner.rank());
+        assertEquals(Set.of(1), recovering.get(0).join().newRanks());
+        assertAllOperations(
+                List.of(recovering.get(0).join(), joiner, recovering.get(1).join()), 7);
+    }
+
+    @Test
+    void abort_ends_the_communicator_and_frees_its_name() {
+        List<Communicator> survivors = survivorsOfB(3, FailureMode.ABORT);
+        assertSameRejection(CollectiveError.ABORTED, "rank 1 (b)", outcomes(survivors, Communicator::recover));
+        assertEquals(1, join("a", 1, FailureMode.SHRINK).join().size());
+    }
+
+    @Test
+    void a_member_that_was_excluded_does_not_know_the_outcome() {
+        List<Communicator> members = start(3, FailureMode.SHRINK);
+        consort.pause("c");
+        CompletableFuture<Void> paused = members.get(2).barrier();
+        assertSameRejection(
+                CollectiveError.MEMBER_FAILED, "(c)", outcomes(members.subList(0, 2), Communicator::barrier));
+        consort.resume("c");
+        assertInstanceOf(Outcome.Unknown.class, Outcome.of(paused).join());
+        assertInstanceOf(
+                Outcome.Unknown.class, Outcome.of(members.get(2).recover()).join());
+    }
+
+    @Test
+    void different_calls_fail_at_all_members_instead_of_hanging() {
+        List<Communicator> members = start(3, FailureMode.SHRINK);
+        assertSameRejection(
+                CollectiveError.MISMATCH,
+                "(2 elements)",
+                outcomes(members, on -> on.allReduce(new int[on.rank() == 1 ? 2 : 1], Reduction.SUM)));
+        assertAllOperations(results(members, Communicator::recover), 1);
+    }
+
+    @Test
+    void a_caller_that_gives_up_revokes_the_communicator() {
+        List<Communicator> members = start(3, FailureMode.SHRINK);
+        CompletableFuture<Void> waiting = members.get(1).barrier();
+        members.get(0).barrier().cancel(false);
+        assertSameRejection(
+                CollectiveError.REVOKED,
+                "a has revoked it",
+                List.of(
+                        Outcome.of(waiting).join(),
+                        Outcome.of(members.get(2).barrier()).join()));
+    }
+
+    @Test
+    void recover_without_a_failure_revokes_first() {
+        List<Communicator> members = start(2, FailureMode.BLANK);
+        CompletableFuture<Communicator> first = members.get(0).recover();
+        assertTrue(Outcome.of(members.get(1).barrier()).join().isRejected(CollectiveError.REVOKED));
+        assertAllOperations(List.of(members.get(1).recover().join(), first.join()), 1);
+        assertTrue(first.join().id() > members.get(0).id());
+    }
+
+    @Test
+    void a_join_that_can_not_succeed_is_rejected() {
+        start(2, FailureMode.SHRINK);
+        assertInstanceOf(
+                Outcome.NotExecuted.class,
+                Outcome.of(join("a", 2, FailureMode.SHRINK)).join());
+        assertTrue(Outcome.of(join("c", 3, FailureMode.SHRINK)).join().isRejected(CollectiveError.MISMATCH));
+        assertTrue(Outcome.of(join("c", 2, FailureMode.SHRINK)).join().isRejected(CollectiveError.ALREADY_STARTED));
+        assertEquals(
+                Map.of("job", "waits for [a, b] to call operation 1"),
+                consort.group("c").get(Collectives.class).status().join());
+    }
+
+    @Test
+    void a_join_that_is_cancelled_is_withdrawn() {
+        join("a", 2, FailureMode.SHRINK).cancel(false);
+        assertEquals(1, join("a", 1, FailureMode.ABORT).join().size());
+    }
+}

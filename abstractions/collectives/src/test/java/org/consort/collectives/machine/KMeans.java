@@ -1,0 +1,73 @@
+package org.consort.collectives.machine;
+
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.collectives.CollectiveError;
+import org.consort.collectives.Collectives;
+import org.consort.collectives.Communicator;
+import org.consort.collectives.FailureMode;
+import org.consort.collectives.Reduction;
+
+/**
+ * The example of {@code docs/abstractions/collectives.md}: Lloyd's algorithm for points on a line. Every member can read all points, and works on its
+ * share of them. The sums are integers, so the result does not depend on how the points are shared.
+ */
+final class KMeans {
+
+    static final int ITERATIONS = 20;
+
+    private final int[] points;
+    private final long[] centers;
+
+    KMeans(int[] points, int clusters) {
+        this.points = points;
+        this.centers = Arrays.stream(points, 0, clusters).asLongStream().toArray();
+    }
+
+    long[] run(Group group, int members, Consumer<Integer> progress) {
+        Communicator world = group.get(Collectives.class)
+                .join("k-means", members, FailureMode.SHRINK)
+                .join();
+        for (int iteration = 0; iteration < ITERATIONS; ) {
+            long[] mine = sumsAndCounts(world.rank(), world.size());
+            Outcome<long[]> total =
+                    Outcome.of(world.allReduce(mine, Reduction.SUM)).join();
+            if (total.isRejected(CollectiveError.MEMBER_FAILED)) {
+                world = world.recover().join(); // every survivor repeats this iteration
+            } else {
+                moveCenters(total.orThrow());
+                progress.accept(++iteration);
+            }
+        }
+        world.close();
+        return centers;
+    }
+
+    long[] runAlone() {
+        IntStream.range(0, ITERATIONS).forEach(iteration -> moveCenters(sumsAndCounts(0, 1)));
+        return centers;
+    }
+
+    /** The sum and the number of this share's points that are nearest to each center. */
+    private long[] sumsAndCounts(int share, int shares) {
+        long[] totals = new long[2 * centers.length];
+        for (int i = share; i < points.length; i += shares) {
+            int nearest = 0;
+            for (int center = 1; center < centers.length; center++) {
+                if (Math.abs(points[i] - centers[center]) < Math.abs(points[i] - centers[nearest])) {
+                    nearest = center;
+                }
+            }
+            totals[2 * nearest] += points[i];
+            totals[2 * nearest + 1]++;
+        }
+        return totals;
+    }
+
+    private void moveCenters(long[] totals) {
+        Arrays.setAll(centers, i -> totals[2 * i + 1] == 0 ? centers[i] : totals[2 * i] / totals[2 * i + 1]);
+    }
+}

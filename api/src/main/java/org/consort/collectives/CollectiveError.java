@@ -1,0 +1,19 @@
+package org.consort.collectives;
+
+import org.consort.ErrorCode;
+
+/** Why an operation of a {@link Communicator}, or a request to join one, was rejected. */
+public enum CollectiveError implements ErrorCode {
+    /** A member has crashed, has left the view, or has closed the communicator. */
+    MEMBER_FAILED,
+    /** A member has revoked the communicator, or could not send its data. */
+    REVOKED,
+    /** The members have called different operations, or have passed arguments that do not agree. This is a bug of the application. */
+    MISMATCH,
+    /** The communicator has failed, and its mode is {@link FailureMode#ABORT}. */
+    ABORTED,
+    /** The communicator runs without this member, and its mode takes no spares. */
+    ALREADY_STARTED,
+    /** The group has 1,024 communicators already. */
+    TOO_MANY
+}
