@@ -588,6 +588,89 @@ paths:
       responses:
         "200": { $ref: "#/components/responses/Acked" }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/services:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: listServices
+      summary: List the replicated services, as this node knows them
+      responses:
+        "200":
+          description: The services
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [services]
+                additionalProperties: false
+                properties:
+                  services:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, algorithm, interfaces, replicas]
+                      additionalProperties: false
+                      properties:
+                        name: { type: string }
+                        algorithm: { type: string }
+                        interfaces: { type: array, items: { type: string } }
+                        replicas: { type: array, items: { type: string }, description: "The members whose objects serve" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/services/{service}:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - $ref: "#/components/parameters/service"
+    get:
+      operationId: describeService
+      summary: Describe a service's methods and their types
+      responses:
+        "200":
+          description: An OpenAPI 3.1 document with one operation for each method
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [openapi, info, paths, components]
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/services/{service}/{method}:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - $ref: "#/components/parameters/service"
+      - name: method
+        in: path
+        required: true
+        description: The method's name, or its signature, for example add(long,int)
+        schema: { type: string }
+    post:
+      operationId: callService
+      summary: Call a method of a service
+      description: If the method throws an exception, the response is a problem with status 422.
+      parameters:
+        - name: id
+          in: query
+          description: >
+            An id that the client chooses to make retries safe. The call is executed once, and every retry on any member returns the same result.
+            A service remembers its last 32,768 ids. Without one, the server chooses one.
+          schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" }
+      requestBody:
+        description: The arguments, in order or by the names of the parameters. Omit it if there are none.
+        content:
+          application/json:
+            schema: { type: [array, object] }
+      responses:
+        "200":
+          description: The method has returned
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [outcome, id, result]
+                additionalProperties: false
+                properties:
+                  outcome: { const: acked }
+                  id: { type: string }
+                  result: { description: "The returned value; null if the method is void" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/changes:
     parameters:
       - $ref: "#/components/parameters/group"
@@ -1106,6 +1189,11 @@ components:
       in: path
       required: true
       schema: { type: string }
+    service:
+      name: service
+      in: path
+      required: true
+      schema: { type: string }
     agreement:
       name: agreement
       in: path
@@ -1529,6 +1617,8 @@ components:
           enum: [rejected, unknown]
           description: For requests that change something. rejected means certainly not done, so a retry is safe. unknown means possibly done, now or later.
         reason: { type: string, description: "For rejected requests: BUSY, BLOCKED, TOO_LARGE, NOT_A_MEMBER, NO_SUCH_TARGET, REFUSED, or a model's error code, such as CONFLICT" }
+        id: { type: string, description: "The id of a service call, with which it can be repeated" }
+        exception: { type: string, description: "With status 422: the class of the exception that the service has thrown" }
         nearest: { type: string, description: "The closest known name" }
         field: { type: string }
         parameter: { type: string }

@@ -43,6 +43,17 @@
       <artifactId>consort-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only the OSGi part logs. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.util.promise</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -3,6 +3,7 @@ package org.consort.service;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import org.consort.spi.service.Futures;
 import org.consort.spi.service.Invocation;
 import org.consort.spi.service.ServiceInterface;
 import org.consort.spi.service.ServiceInvoker;
@@ -37,7 +38,9 @@ final class ServiceProxy implements InvocationHandler {
         }
         @Nullable Object[] given = arguments == null ? new Object[0] : arguments;
         Invocation invocation = new Invocation(name, methods.method(method), given);
-        return invocation.method().isAsynchronous() ? invoker.invoke(invocation) : invoker.await(invocation, timeout);
+        return invocation.method().isAsynchronous()
+                ? Futures.as(invoker.invoke(invocation), invocation.method())
+                : invoker.await(invocation, timeout);
     }
 
     private Object ofObject(Object self, Method method, @Nullable Object @Nullable [] arguments) {

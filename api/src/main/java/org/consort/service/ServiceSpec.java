@@ -27,6 +27,9 @@ public record ServiceSpec<T>(
         Optional<ValueEncoding> encoding,
         Map<String, Object> properties) {
 
+    /** A stateless service whose name begins with this is removed when it has lost its last replica. */
+    public static final String ENDPOINT_PREFIX = "endpoint.";
+
     /** Every member that replicates the service executes each call. */
     public static final String ACTIVE = "active";
 

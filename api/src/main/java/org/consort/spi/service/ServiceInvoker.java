@@ -23,6 +23,23 @@ public interface ServiceInvoker {
     CompletableFuture<@Nullable Object> invoke(Invocation invocation);
 
     /**
+     * Calls a service with JSON values, without blocking.
+     *
+     * @return a future that completes on the callback thread, with the result as a JSON value. It fails with an {@link IllegalArgumentException} if the
+     *     arguments do not fit the method, with a {@link org.consort.service.ServiceInvocationException} if the method throws, or with a
+     *     {@link org.consort.ConsortException}. The future of a repeated call may never complete if no member knows the result any more, so use a timeout
+     */
+    CompletableFuture<Object> invoke(JsonCall call);
+
+    /**
+     * Asks a service for its methods. This is a call, too.
+     *
+     * @return the JSON value {@code {"methods": {NAME: {"signature": …, "arguments": SCHEMA, "result": SCHEMA}}, "schemas": {…}}}, with JSON Schemas that
+     *     refer to {@code schemas} as {@code #/components/schemas/}
+     */
+    CompletableFuture<Object> describe(String service);
+
+    /**
      * Calls a service and waits for the result. Do not call this on the group's thread.
      *
      * @throws Throwable the exception with which {@link #invoke} would complete. After the timeout, the exception reports that the call

@@ -6,6 +6,7 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import org.consort.spi.replication.TypeArguments;
 
 /**
@@ -26,10 +27,13 @@ public record ServiceMethod(
         exceptionTypes = List.copyOf(exceptionTypes);
     }
 
-    /** Whether it returns a {@link CompletionStage} or {@link CompletableFuture}, so that calls do not block. */
+    /** Whether it returns a {@link CompletableFuture}, {@link CompletionStage}, {@link Future} or OSGi {@code Promise}, so that calls do not block. */
     public boolean isAsynchronous() {
         Class<?> type = TypeArguments.raw(returnType);
-        return CompletionStage.class.isAssignableFrom(type) && type.isAssignableFrom(CompletableFuture.class);
+        return type == CompletableFuture.class
+                || type == CompletionStage.class
+                || type == Future.class
+                || type.getName().equals(Futures.PROMISE);
     }
 
     /**

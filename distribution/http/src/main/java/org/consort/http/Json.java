@@ -9,10 +9,12 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consort.spi.service.JsonCall;
 
 /** Reads and writes JSON as maps, lists, strings, numbers and booleans. Thread-safe. */
 final class Json {
@@ -60,6 +62,10 @@ final class Json {
             out.writeBoolean(flag);
         } else if (value instanceof Double || value instanceof Float) {
             writeFraction(((Number) value).doubleValue(), value.toString(), out);
+        } else if (value instanceof BigDecimal number) {
+            out.writeNumber(number);
+        } else if (value.equals(JsonCall.NULL)) {
+            out.writeNull();
         } else if (value instanceof Number number) {
             out.writeNumber(number.longValue());
         } else {
@@ -81,36 +87,56 @@ final class Json {
      *
      * @throws Problem if it is not valid JSON, or not an object
      */
+    @SuppressWarnings("unchecked") // As object() has made it.
     static Map<String, Object> readObject(byte[] text) {
+        return (Map<String, Object>) read(text, false);
+    }
+
+    /**
+     * Parses any JSON value, in the form of a {@link JsonCall}: with nulls, and with all digits of numbers.
+     *
+     * @throws Problem if it is not valid JSON
+     */
+    static Object readExactly(byte[] text) {
+        return read(text, true);
+    }
+
+    private static Object read(byte[] text, boolean isExact) {
         try (JsonParser parser = FACTORY.createParser(text)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
+            JsonToken first = parser.nextToken();
+            if (first == null || !isExact && first != JsonToken.START_OBJECT) {
                 throw Problem.bad("not-json", "the request body must be a JSON object: {...}");
             }
-            Map<String, Object> object = object(parser);
+            Object value = value(parser, "", isExact);
             if (parser.nextToken() != null) {
                 throw Problem.bad("not-json", "the request body has extra content after the JSON object");
             }
-            return object;
-        } catch (IOException e) {
+            return value;
+        } catch (IOException | NumberFormatException e) {
             // The first line says what is wrong; the rest repeats the text.
             String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
             throw Problem.bad("not-json", "the request body is not valid JSON: " + why);
         }
     }
 
-    private static Map<String, Object> object(JsonParser parser) throws IOException {
+    private static Map<String, Object> object(JsonParser parser, boolean isExact) throws IOException {
         Map<String, Object> object = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
-            object.put(name, value(parser, parser.nextToken(), name));
+            parser.nextToken();
+            object.put(name, value(parser, name, isExact));
         }
         return object;
     }
 
-    private static Object value(JsonParser parser, JsonToken token, String name) throws IOException {
+    private static Object value(JsonParser parser, String name, boolean isExact) throws IOException {
+        JsonToken token = parser.currentToken();
+        if (isExact && (token.isNumeric() || token == JsonToken.VALUE_NULL)) {
+            return token.isNumeric() ? parser.getDecimalValue() : JsonCall.NULL;
+        }
         return switch (token) {
-            case START_OBJECT -> object(parser);
-            case START_ARRAY -> array(parser, name);
+            case START_OBJECT -> object(parser, isExact);
+            case START_ARRAY -> array(parser, name, isExact);
             case VALUE_STRING -> parser.getText();
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
@@ -124,10 +150,10 @@ final class Json {
         };
     }
 
-    private static List<Object> array(JsonParser parser, String name) throws IOException {
+    private static List<Object> array(JsonParser parser, String name, boolean isExact) throws IOException {
         List<Object> array = new ArrayList<>();
-        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
-            array.add(value(parser, token, name));
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            array.add(value(parser, name, isExact));
         }
         return array;
     }

@@ -27,6 +27,7 @@ final class Routes {
                         MemoryHandlers.routes(),
                         DatabaseHandlers.routes(),
                         LockHandlers.routes(),
+                        ServiceHandlers.routes(),
                         AgreementHandlers.routes())
                 .flatMap(List::stream)
                 .forEach(route -> all.add(route.role(Role.WRITE)));

@@ -59,7 +59,11 @@ class StructureTest {
         List<JavaClass> machines = new ArrayList<>();
         all.forEach((module, classes) -> {
             if (module.isMachine()) {
-                classes.forEach(machines::add);
+                // The Remote Services provider is a client of the API. No state machine calls it, and it logs and has
+                // timeouts.
+                classes.stream()
+                        .filter(type -> !type.getPackageName().equals("org.consort.services.osgi"))
+                        .forEach(machines::add);
             }
         });
 

@@ -27,7 +27,9 @@ record Curl(String method, String address, String body, String user) {
     /** All that a document has in its blocks of code. */
     static List<Curl> in(Path document) throws java.io.IOException {
         List<Curl> all = new ArrayList<>();
-        String[] blocks = Files.readString(document).split("(?m)^```$", -1);
+        String[] blocks = Files.readString(document)
+                .replaceAll("(?s)```(python|js)\n.*?```", "")
+                .split("(?m)^```$", -1);
         for (int i = 1; i < blocks.length; i += 2) {
             for (List<String> command : commands(blocks[i])) {
                 if (command.get(0).equals("curl")) {

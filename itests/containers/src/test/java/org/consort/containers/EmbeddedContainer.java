@@ -63,6 +63,7 @@ final class EmbeddedContainer implements AutoCloseable {
         for (String own : List.of("deploy", "log", "run")) {
             Files.createDirectories(home.folder().resolve(own));
         }
+        settings.put("consort.remote.group", TestHome.GROUP);
         settings.put("felix.fileinstall.poll", "200");
         settings.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, SharedPackages.exports());
         settings.put("consort.home", home.folder().toString());
@@ -103,6 +104,16 @@ final class EmbeddedContainer implements AutoCloseable {
     <T> T service(Class<T> type, String filter) throws InvalidSyntaxException {
         Collection<ServiceReference<T>> found = framework.getBundleContext().getServiceReferences(type, filter);
         return framework.getBundleContext().getService(found.iterator().next());
+    }
+
+    /** Registers a service with several of the JDK's types. */
+    ServiceRegistration<?> register(List<Class<?>> types, Object object, Map<String, Object> properties) {
+        return framework
+                .getBundleContext()
+                .registerService(
+                        types.stream().map(Class::getName).toArray(String[]::new),
+                        object,
+                        FrameworkUtil.asDictionary(properties));
     }
 
     /** Registers a service whose type is the JDK's. */

@@ -111,7 +111,11 @@ class HttpTest {
     }
 
     @Test
-    void a_message_that_is_tried_again_after_its_node_was_killed_is_in_the_log_once() throws Exception {
+    void a_message_or_call_that_is_tried_again_after_its_node_was_killed_counts_once() throws Exception {
+        provideNotes(0);
+        provideNotes(1);
+        String call = GROUPS + "/services/notes/add?id=note-1";
+        String added = ask(new Curl("POST", servers.get(0) + call, "[\"tea\"]"));
         JsonNode first = submit(0, "order-1", "two chairs");
         ProcessHandle killed = ProcessHandle.of(homes.get(0).pid()).orElseThrow();
         killed.destroyForcibly();
@@ -120,12 +124,32 @@ class HttpTest {
         assertEquals(first, submit(1, "order-1", "two chairs"));
         submit(1, "end", "that is all");
         assertEquals(List.of("order-1", "end"), messagesUntil(2, "end"));
+        // This node has neither a replica nor the interface.
+        assertEquals(added, ask(new Curl("POST", servers.get(2) + call, "[\"tea\"]")));
+        String page = servers.get(2) + GROUPS + "/services/notes/page";
+        assertTrue(ask(new Curl("POST", page, "[0, 10]")).contains("\"result\":[\"tea\"]"));
+        assertEquals(422, status(new Curl("POST", page, "[5, 10]")));
+        assertEquals(400, status(new Curl("POST", page, "[0, null]")));
+        assertEquals(404, status(new Curl("POST", page + "s", "")));
+    }
+
+    private void provideNotes(int server) throws Exception {
+        TestHome home = homes.get(server);
+        Files.move(
+                Jars.serviceProvider(folder),
+                Files.createDirectories(home.folder().resolve("deploy")).resolve("test-notes.jar"));
+        Await.until(
+                "a replica on " + home.name(),
+                () -> ask(new Curl("GET", servers.get(server) + GROUPS + "/services", ""))
+                        .contains("\"" + home.name() + "\""),
+                home::log);
     }
 
     @Test
     void every_example_of_the_manual_is_answered_as_the_contract_says() throws Exception {
         OpenApiContract openApi = new OpenApiContract(DOCS.resolve("openapi.yaml"));
         List<Curl> examples = Curl.in(DOCS.resolve("http.md"));
+        provideNotes(1);
         assertTrue(examples.size() > 40, "only " + examples.size() + " examples");
         JsonNode lock = new ObjectMapper().createObjectNode();
         for (Curl example : examples) {
@@ -154,9 +178,10 @@ class HttpTest {
 
     @Test
     void a_token_with_a_role_gives_no_other_rights() throws Exception {
-        String[] paths = {"", "/statistics", "/tables/stock/rows", "/events", "/jobs", "/jobs/none/output"};
+        String[] paths = {"", "/statistics", "/tables/stock/rows", "/events", "/services", "/jobs", "/jobs/none/output"
+        };
         for (String path : paths) {
-            boolean isData = path.startsWith("/tables") || path.equals("/events");
+            boolean isData = path.startsWith("/tables") || path.equals("/events") || path.equals("/services");
             boolean isJob = path.startsWith("/jobs");
             assertEquals(isData || isJob, isDenied("r", "GET", path, ""), path);
             assertEquals(isJob, isDenied("w", "GET", path, ""), path);
@@ -181,7 +206,7 @@ class HttpTest {
             Await.until(line, () -> homes.get(0).log().contains(line), homes.get(0)::log);
         }
         String metrics = ask(new Curl("GET", servers.get(0) + "/metrics", ""));
-        assertTrue(metrics.contains("consort_http_denied_requests_total 10.0"), metrics);
+        assertTrue(metrics.contains("consort_http_denied_requests_total 11.0"), metrics);
     }
 
     private boolean isDenied(String role, String method, String path, String body) throws Exception {

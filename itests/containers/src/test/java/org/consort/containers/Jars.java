@@ -66,6 +66,17 @@ final class Jars {
                 "CashRegisterObject");
     }
 
+    /** The bundle that provides the service of the HTTP examples. */
+    static Path serviceProvider(Path folder) throws IOException {
+        return user(
+                folder,
+                "test-notes",
+                "org.consort.service",
+                "CashRegisterProvider",
+                "CashRegister",
+                "CashRegisterObject");
+    }
+
     /** The bundle that watches what the scheduler records. */
     static Path schedulerLoad(Path folder) throws IOException {
         return user(folder, "test-notary", "org.consort,org.consort.database,org.consort.scheduler", "SchedulerLoad");

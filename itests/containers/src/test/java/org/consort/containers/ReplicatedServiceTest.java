@@ -14,7 +14,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.IntBinaryOperator;
+import java.util.function.IntToLongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -144,6 +147,70 @@ class ReplicatedServiceTest {
         ServiceException gone = assertThrows(ServiceException.class, () -> sum.applyAsInt(2, 3));
         assertEquals(ServiceException.REMOTE, gone.getType());
         assertTrue(gone.getCause().toString().contains("NO_SUCH_TARGET"), gone.toString());
+
+        servicesForAnyProviderAreEndpoints();
+    }
+
+    /** Not replicated: each of its objects is a service of its own. */
+    private record Calculator(int factor, Semaphore gate) implements IntToLongFunction, LongSupplier {
+        @Override
+        public long applyAsLong(int operand) {
+            return Math.multiplyExact(factor, operand);
+        }
+
+        @Override
+        public long getAsLong() {
+            gate.acquireUninterruptibly();
+            return 0;
+        }
+    }
+
+    private void servicesForAnyProviderAreEndpoints() throws Exception {
+        EmbeddedContainer caller = containers.get(1);
+        Semaphore gate = new Semaphore(0);
+        List<ServiceRegistration<?>> registrations = new ArrayList<>();
+        for (int factor : List.of(2, 3)) {
+            Map<String, Object> properties = Map.of(
+                    "service.exported.interfaces",
+                    "*",
+                    "service.exported.intents",
+                    "osgi.basic",
+                    "osgi.basic.timeout",
+                    factor == 2 ? 60_000L : 50L,
+                    "factor",
+                    factor);
+            registrations.add(containers
+                    .get(0)
+                    .register(
+                            List.of(IntToLongFunction.class, LongSupplier.class),
+                            new Calculator(factor, gate),
+                            properties));
+        }
+        caller.awaitService(
+                IntToLongFunction.class.getName(), "(&(factor=2)(service.intents=osgi.async)(endpoint.id=*))");
+        caller.awaitService(LongSupplier.class.getName(), "(factor=3)");
+        IntToLongFunction twice = caller.service(IntToLongFunction.class, "(factor=2)");
+        assertEquals(10, twice.applyAsLong(5));
+        assertEquals(
+                "integer overflow",
+                assertThrows(ArithmeticException.class, () -> twice.applyAsLong(Integer.MAX_VALUE))
+                        .getMessage());
+        ServiceException late =
+                assertThrows(ServiceException.class, caller.service(LongSupplier.class, "(factor=3)")::getAsLong);
+        assertTrue(late.getMessage().contains("50 ms"), late::toString);
+        gate.release();
+        registrations.get(0).unregister();
+        // An intent that Consort lacks ends the export, and does not keep the provider from starting again.
+        registrations
+                .get(1)
+                .setProperties(FrameworkUtil.asDictionary(
+                        Map.of("service.exported.interfaces", "*", "service.exported.intents", "osgi.confidential")));
+        caller.awaitNoService(IntToLongFunction.class.getName());
+        replace(containers.get(0), "consort-services", Jars.of("consort-services"));
+        containers
+                .get(0)
+                .register(LongSupplier.class, () -> 7, Map.of("service.exported.interfaces", "*", "factor", 7));
+        caller.awaitService(LongSupplier.class.getName(), "(factor=7)");
     }
 
     private static void replace(EmbeddedContainer container, String name, Path jar) throws Exception {

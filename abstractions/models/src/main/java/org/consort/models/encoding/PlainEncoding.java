@@ -16,7 +16,7 @@ import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes values by their declared types: numbers, texts, bytes, enums, records, optionals, lists, sets, maps, arrays, and the values of
+ * Encodes values by their declared types: numbers, texts, bytes, enums, records, DTOs, optionals, lists, sets, maps, arrays, and the values of
  * {@code java.time}. The bytes contain no type information and never name a class.
  *
  * <p>The encoding is canonical: sets and maps are sorted by their encoded bytes, so equal values have equal bytes at every member.

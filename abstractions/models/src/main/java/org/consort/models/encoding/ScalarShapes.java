@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import org.consort.spi.Utf8;
@@ -82,26 +83,38 @@ final class ScalarShapes {
         }
     }
 
+    private static final Map<Class<?>, Function<String, Object>> PARSERS = parsers();
     private static final Map<Class<?>, Shape> ALL = all();
 
     private ScalarShapes() {}
 
     static Optional<Shape> of(Class<?> type) {
-        return Optional.ofNullable(ALL.get(type));
+        Function<Object, String> format = type.isEnum() ? value -> ((Enum<?>) value).name() : Object::toString;
+        return Optional.ofNullable(ALL.get(type))
+                .or(() -> parser(type).map(parser -> text(format.compose(type::cast), parser)));
     }
 
-    static Shape constant(Class<?> type) {
-        Map<String, Object> constants = new HashMap<>();
-        for (Object constant : type.getEnumConstants()) {
-            constants.put(((Enum<?>) constant).name(), constant);
-        }
-        return text(value -> ((Enum<?>) value).name(), name -> {
-            Object constant = constants.get(name);
-            if (constant == null) {
-                throw new IllegalArgumentException(type.getName() + " has no constant of this name");
+    /** The parser of a type whose values are encoded as text. */
+    static Optional<Function<String, Object>> parser(Class<?> type) {
+        if (type.isEnum()) {
+            Map<String, Object> constants = new TreeMap<>();
+            for (Object constant : type.getEnumConstants()) {
+                constants.put(((Enum<?>) constant).name(), constant);
             }
-            return constant;
-        });
+            return Optional.of(name -> Optional.ofNullable(constants.get(name))
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            type.getName() + " has no constant of this name, only " + constants.keySet())));
+        } else if (type.getName().equals("org.osgi.framework.Version")) {
+            // By reflection, since a plain JVM does not have the class.
+            return Optional.of(text -> {
+                try {
+                    return type.getConstructor(String.class).newInstance(text);
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalArgumentException("invalid version", e);
+                }
+            });
+        }
+        return Optional.ofNullable(PARSERS.get(type));
     }
 
     private static Shape text(Function<Object, String> put, Function<String, Object> take) {
@@ -113,7 +126,6 @@ final class ScalarShapes {
     private static Map<Class<?>, Shape> all() {
         Map<Class<?>, Shape> all = new HashMap<>();
         numbers(all);
-        texts(all);
         all.put(
                 byte[].class,
                 new Boxed(new Plain((v, out) -> out.bytes((byte[]) v), in -> in.fields.getBytes(Integer.MAX_VALUE))));
@@ -143,19 +155,21 @@ final class ScalarShapes {
                         all.put(MethodType.methodType(each.getKey()).wrap().returnType(), new Boxed(each.getValue())));
     }
 
-    private static void texts(Map<Class<?>, Shape> all) {
-        all.put(String.class, text(String.class::cast, text -> text));
-        all.put(BigInteger.class, text(Object::toString, BigInteger::new));
-        all.put(BigDecimal.class, text(Object::toString, BigDecimal::new));
-        all.put(UUID.class, text(Object::toString, UUID::fromString));
-        all.put(Instant.class, text(Object::toString, Instant::parse));
-        all.put(Duration.class, text(Object::toString, Duration::parse));
-        all.put(Period.class, text(Object::toString, Period::parse));
-        all.put(LocalDate.class, text(Object::toString, LocalDate::parse));
-        all.put(LocalTime.class, text(Object::toString, LocalTime::parse));
-        all.put(LocalDateTime.class, text(Object::toString, LocalDateTime::parse));
-        all.put(OffsetDateTime.class, text(Object::toString, OffsetDateTime::parse));
-        all.put(ZonedDateTime.class, text(Object::toString, ZonedDateTime::parse));
-        all.put(ZoneId.class, text(Object::toString, ZoneId::of));
+    private static Map<Class<?>, Function<String, Object>> parsers() {
+        Map<Class<?>, Function<String, Object>> all = new HashMap<>();
+        all.put(String.class, text -> text);
+        all.put(BigInteger.class, BigInteger::new);
+        all.put(BigDecimal.class, BigDecimal::new);
+        all.put(UUID.class, UUID::fromString);
+        all.put(Instant.class, Instant::parse);
+        all.put(Duration.class, Duration::parse);
+        all.put(Period.class, Period::parse);
+        all.put(LocalDate.class, LocalDate::parse);
+        all.put(LocalTime.class, LocalTime::parse);
+        all.put(LocalDateTime.class, LocalDateTime::parse);
+        all.put(OffsetDateTime.class, OffsetDateTime::parse);
+        all.put(ZonedDateTime.class, ZonedDateTime::parse);
+        all.put(ZoneId.class, ZoneId::of);
+        return Map.copyOf(all);
     }
 }

@@ -37,22 +37,20 @@ final class Shapes {
         Optional<Shape> scalar = ScalarShapes.of(type);
         if (scalar.isPresent()) {
             return scalar.get();
-        } else if (type.isEnum()) {
-            return ScalarShapes.constant(type);
-        } else if (type.isRecord()) {
+        } else if (Struct.isStruct(type)) {
             return new RecordShape(type);
         } else if (type.isArray()) {
             return ContainerShapes.array(type.getComponentType(), of(type.getComponentType()));
         }
         throw unfit(
                 type,
-                "use primitives, String, byte[], enums, records, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
+                "use primitives, String, byte[], enums, records, DTOs, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
     }
 
     private static Shape ofGeneric(ParameterizedType type) {
         Class<?> raw = TypeArguments.raw(type);
         Type[] arguments = type.getActualTypeArguments();
-        if (raw.isRecord()) {
+        if (Struct.isStruct(raw)) {
             return new RecordShape(type);
         } else if (raw == Optional.class) {
             return ContainerShapes.optional(of(arguments[0]));

@@ -17,6 +17,12 @@ final class EntryCodec {
     static final int SAID = 5;
     static final int REMOVE = 6;
 
+    /** An ID, followed by the fields of a {@link #CALL}. */
+    static final int CALL_ONCE = 7;
+
+    /** The result of a call that was repeated, or a request for it. */
+    static final int RESULT = 8;
+
     /** Enough for the small fields of most entries. */
     private static final int HEADER_BYTES = 128;
 
@@ -25,13 +31,30 @@ final class EntryCodec {
 
     private EntryCodec() {}
 
-    static ByteBuffer call(long token, String service, String encoding, byte[] request) {
-        return entry(CALL, request.length)
-                .putLong(token)
+    static ByteBuffer result(String service, long call, byte[] result) {
+        return entry(RESULT, result.length)
                 .putText(service)
-                .putText(encoding)
-                .putRaw(request)
+                .putLong(call)
+                .putRaw(result)
                 .buffer();
+    }
+
+    static ByteBuffer call(long token, String service, String encoding, byte[] request) {
+        return call(entry(CALL, request.length).putLong(token), service, encoding, request);
+    }
+
+    static ByteBuffer call(long token, PendingCall caller, String encoding, byte[] request) {
+        return caller.id().isEmpty()
+                ? call(token, caller.service(), encoding, request)
+                : call(
+                        entry(CALL_ONCE, request.length).putText(caller.id()).putLong(token),
+                        caller.service(),
+                        encoding,
+                        request);
+    }
+
+    private static ByteBuffer call(ByteWriter header, String service, String encoding, byte[] request) {
+        return header.putText(service).putText(encoding).putRaw(request).buffer();
     }
 
     static ByteBuffer replicate(ReplicaRequest request) {

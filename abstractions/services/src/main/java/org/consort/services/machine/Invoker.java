@@ -6,19 +6,21 @@ import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.consort.models.encoding.JsonTree;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
+import org.consort.spi.service.Futures;
 import org.consort.spi.service.Invocation;
 import org.consort.spi.service.ServiceInterface;
 import org.consort.spi.service.ServiceMethod;
@@ -33,10 +35,13 @@ final class Invoker {
     /** In a request, the services that wait for the call follow the signature, each after this separator. */
     private static final String SEPARATOR = "\n";
 
+    /** In a JSON request, this precedes the method. Alone, it asks for the description of the service. */
+    private static final String JSON = "?";
+
     private final String service;
     private final Object object;
     private final ValueEncoding encoding;
-    private final Map<String, ServiceMethod> methods = new HashMap<>();
+    private final Map<String, ServiceMethod> methods = new TreeMap<>();
     private final Map<Thread, RunningCall> byThread;
     private volatile Optional<RunningCall> running = Optional.empty();
 
@@ -70,6 +75,12 @@ final class Invoker {
         return bytes.toByteArray();
     }
 
+    /** Encodes a request with JSON arguments. An empty method asks for the description. */
+    static byte[] request(String method, Object arguments) {
+        return JsonTree.write(new ByteWriter().putText(JSON + method), arguments)
+                .toBytes();
+    }
+
     /** Executes a request. Every error becomes a result. */
     ByteBuffer invoke(ByteBuffer request) {
         ByteReader in = ByteReader.of(request);
@@ -79,6 +90,9 @@ final class Invoker {
         try {
             Collections.addAll(chain, in.getText().split(SEPARATOR, -1));
             String signature = chain.remove(0);
+            if (signature.startsWith(JSON)) {
+                return invokeJson(signature.substring(JSON.length()), JsonTree.read(in));
+            }
             method = methods.get(signature);
             if (method == null) {
                 return ResultCodec.refused("the service has no method " + signature);
@@ -88,7 +102,33 @@ final class Invoker {
             return ResultCodec.refused("the service can't decode the request: " + e.getMessage());
         }
         chain.add(service);
-        return call(method, arguments, new RunningCall(method, chain));
+        ServiceMethod called = method;
+        return call(
+                method,
+                arguments,
+                new RunningCall(method, chain),
+                result -> ResultCodec.value(called, out -> encoding.write(result, called.resultType(), out)));
+    }
+
+    private ByteBuffer invokeJson(String name, Object json) {
+        JsonMethods all = new JsonMethods(methods.values());
+        try {
+            if (name.isEmpty()) {
+                return ResultCodec.description(all.describe());
+            }
+            ServiceMethod method = all.find(name, json).orElse(null);
+            if (method == null) {
+                return ResultCodec.noMethod(
+                        "service '" + service + "' has no method '" + name + "', only " + all.names());
+            }
+            return call(
+                    method,
+                    JsonMethods.arguments(method, json),
+                    new RunningCall(method, List.of(service)),
+                    result -> ResultCodec.value(method, out -> JsonMethods.writeResult(method, result, out)));
+        } catch (IllegalArgumentException e) {
+            return ResultCodec.invalid(String.valueOf(e.getMessage()));
+        }
     }
 
     private @Nullable Object[] arguments(ServiceMethod method, ByteBuffer in) {
@@ -105,16 +145,20 @@ final class Invoker {
         return running;
     }
 
-    private ByteBuffer call(ServiceMethod method, @Nullable Object[] arguments, RunningCall call) {
+    private ByteBuffer call(
+            ServiceMethod method,
+            @Nullable Object[] arguments,
+            RunningCall call,
+            Function<@Nullable Object, ByteBuffer> encode) {
         @Nullable RunningCall outer = byThread.put(Thread.currentThread(), call);
         running = Optional.of(call);
         try {
             Object value = method.method().invoke(object, arguments);
             // Wait for the result: the next call must not start before this one is complete.
-            Object result = value instanceof CompletionStage<?> stage
-                    ? stage.toCompletableFuture().get(LONGEST_MINUTES, TimeUnit.MINUTES)
-                    : value;
-            return ResultCodec.value(method, result, encoding);
+            return encode.apply(
+                    value != null && method.isAsynchronous()
+                            ? Futures.of(value, method).get(LONGEST_MINUTES, TimeUnit.MINUTES)
+                            : value);
         } catch (InvocationTargetException | ExecutionException e) {
             return ResultCodec.thrown(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
@@ -123,7 +167,7 @@ final class Invoker {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ResultCodec.thrown(e);
-        } catch (IllegalAccessException | RuntimeException e) {
+        } catch (ReflectiveOperationException | RuntimeException e) {
             return ResultCodec.thrown(e);
         } finally {
             running = Optional.empty();

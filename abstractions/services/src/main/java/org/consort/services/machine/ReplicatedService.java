@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.models.Responses;
@@ -36,6 +37,7 @@ final class ReplicatedService implements ReplicationContext {
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong mismatches = new AtomicLong();
     private Replication replication;
+    private CallIds ids;
     private ServiceState serviceState;
     private Optional<ObjectStateFetch> fetch = Optional.empty();
     private Optional<ObjectExecutor> attempting = Optional.empty();
@@ -47,6 +49,7 @@ final class ReplicatedService implements ReplicationContext {
     ReplicatedService(ServicesStateMachine machine, ServiceDescriptor descriptor, ReplicationAlgorithm algorithm) {
         this.machine = machine;
         this.descriptor = descriptor;
+        this.ids = new CallIds(machine::resultUnknown);
         this.replication = algorithm.create(this);
         this.serviceState = new ServiceState(descriptor.stateful());
         this.shown = descriptor.info(0, List.of());
@@ -70,6 +73,10 @@ final class ReplicatedService implements ReplicationContext {
 
     Replication replication() {
         return replication;
+    }
+
+    CallIds ids() {
+        return ids;
     }
 
     Replicas replicas() {
@@ -110,6 +117,50 @@ final class ReplicatedService implements ReplicationContext {
         calls.addAndGet(refusal.isEmpty() ? 1 : 0);
         return refusal.map(why -> new EntryCodec.Refusal(
                 Outcome.Reason.BUSY, "service '" + descriptor.name() + "': " + why + "; try again later"));
+    }
+
+    /** A caller at this member has repeated a call. If this member does not know the result, it asks the others through the log. */
+    void repeat(CallIds.Call first, PendingCall caller) {
+        byte[] result = first.result;
+        if (result != null) {
+            machine.answer(caller, result);
+        } else {
+            ids.await(first, caller);
+            publish(first.index, new byte[0]);
+        }
+    }
+
+    /** A member has published the result of a call. An empty one asks for it. */
+    void published(long index, byte[] result) {
+        if (result.length > 0) {
+            learn(index, ByteBuffer.wrap(result), false);
+            return;
+        }
+        ids.byIndex(index).ifPresent(call -> {
+            call.isWanted = call.result == null;
+            Optional.ofNullable(call.result).ifPresent(known -> publish(index, known));
+        });
+    }
+
+    /** Notes the result of a call, if it has an ID. {@code isOwn} is false if another member has published it. */
+    void learn(long index, ByteBuffer result, boolean isOwn) {
+        ids.byIndex(index).filter(call -> call.result == null).ifPresent(call -> {
+            byte[] copy = ServiceOperation.copy(result);
+            ids.keep(call, copy);
+            call.waiting.forEach(caller -> machine.answer(caller, copy));
+            call.waiting.clear();
+            if (call.isWanted && isOwn) {
+                publish(index, copy);
+            }
+            call.isWanted = false;
+        });
+    }
+
+    /** If the group is busy, the caller times out and may ask again. */
+    private void publish(long index, byte[] result) {
+        if (machine.isMember()) {
+            var unused = machine.context().submit(EntryCodec.result(descriptor.name(), index, result), Delivery.ATOMIC);
+        }
     }
 
     /**
@@ -154,6 +205,11 @@ final class ReplicatedService implements ReplicationContext {
 
     private void found(MemberId member, ReplicaRequest request, long index) {
         machine.lostAll(descriptor.name(), "all members that knew the result of the call are gone");
+        ids.giveUpAll();
+        if (descriptor.stateful()) {
+            // The effects of those calls are lost with the state. Those of a stateless service are outside the group.
+            ids = new CallIds(machine::resultUnknown);
+        }
         descriptor = request.descriptor();
         generation = index;
         replication = machine.algorithm(descriptor.algorithm()).create(this);
@@ -363,11 +419,13 @@ final class ReplicatedService implements ReplicationContext {
     @Override
     public void answer(long call, ByteBuffer result) {
         machine.answer(call, result);
+        learn(call, result, true);
     }
 
     @Override
     public void lost(long call, String why) {
         machine.lost(call, why);
+        ids.byIndex(call).ifPresent(ids::giveUp);
     }
 
     @Override

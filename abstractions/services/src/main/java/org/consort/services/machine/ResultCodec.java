@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.Constructor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -8,9 +9,11 @@ import java.util.List;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
+import org.consort.models.encoding.JsonTree;
 import org.consort.service.ServiceInvocationException;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.MalformedException;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceMethod;
@@ -22,16 +25,27 @@ final class ResultCodec {
     private static final int VALUE = 0;
     private static final int THROWN = 1;
     private static final int REFUSED = 2;
+
+    /** For this kind and the following ones, replicas compare only the kind: see {@code Digest}. */
+    private static final int NO_METHOD = 3;
+
+    private static final int INVALID = 4;
+    private static final int DESCRIPTION = 5;
     private static final int NAMES = 16;
     private static final int MESSAGE_CHARS = 4096;
 
     private ResultCodec() {}
 
-    static ByteBuffer value(ServiceMethod method, @Nullable Object value, ValueEncoding encoding) {
+    /** Writes the value of a result. */
+    interface ValueWriter {
+        void write(OutputStream out) throws IOException;
+    }
+
+    static ByteBuffer value(ServiceMethod method, ValueWriter value) {
         try {
             BoundedOutput out = new BoundedOutput(ServiceCall.MAX_RESULT_BYTES);
             out.write(VALUE);
-            encoding.write(value, method.resultType(), out);
+            value.write(out);
             return ByteBuffer.wrap(out.toByteArray());
         } catch (IOException | RuntimeException e) {
             return thrown(new IllegalStateException(
@@ -57,6 +71,45 @@ final class ResultCodec {
 
     static ByteBuffer refused(String why) {
         return new ByteWriter().putByte(REFUSED).putText(cut(why)).buffer();
+    }
+
+    static ByteBuffer description(Object value) {
+        ByteBuffer result =
+                JsonTree.write(new ByteWriter().putByte(DESCRIPTION), value).buffer();
+        return result.remaining() <= ServiceCall.MAX_RESULT_BYTES
+                ? result
+                : refused("the description of the service is too large");
+    }
+
+    static ByteBuffer noMethod(String why) {
+        return new ByteWriter().putByte(NO_METHOD).putText(cut(why)).buffer();
+    }
+
+    static ByteBuffer invalid(String why) {
+        return new ByteWriter().putByte(INVALID).putText(cut(why)).buffer();
+    }
+
+    /** Decodes the result of a JSON call, or throws its exception. */
+    static Object readJson(ByteBuffer result) {
+        ByteReader in = ByteReader.of(result);
+        return switch (in.getByte()) {
+            case VALUE, DESCRIPTION -> readJsonValue(in);
+            case REFUSED -> throw new NotExecutedException(Outcome.Reason.REFUSED, in.getText());
+            case NO_METHOD -> throw new NotExecutedException(Outcome.Reason.NO_SUCH_TARGET, in.getText());
+            case INVALID -> throw new IllegalArgumentException(in.getText());
+            case THROWN ->
+                throw new ServiceInvocationException(
+                        in.getList(NAMES, ByteReader::getText).get(0), in.getText());
+            default -> throw new OutcomeUnknownException("it was executed, but its result can't be decoded here");
+        };
+    }
+
+    private static Object readJsonValue(ByteReader in) {
+        try {
+            return JsonTree.read(in);
+        } catch (MalformedException | IllegalArgumentException e) {
+            throw new OutcomeUnknownException("it was executed, but its result can't be decoded here", e);
+        }
     }
 
     private static String cut(String text) {

@@ -41,6 +41,7 @@ record SavedServices(List<ReplicatedService> services) {
         long generation = replicated.getLong();
         long calls = replicated.getLong();
         service.restored(generation, calls, replicated.getList(Limits.REPLICAS, Replica::read));
+        service.ids().read(replicated);
         service.replication().restore(replicated);
         replicated.atEnd();
         if (in.fields(1).getFlag()) {

@@ -26,8 +26,10 @@ import org.consort.service.Services;
 import org.consort.spi.CallbackFuture;
 import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
+import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.Invocation;
+import org.consort.spi.service.JsonCall;
 import org.consort.spi.service.ServiceInterface;
 import org.consort.spi.service.ServiceInvoker;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +173,35 @@ final class ServicesApi implements Services, ServiceInvoker {
         return ResultCodec.read(result, invocation.method(), encoding.orElseThrow());
     }
 
+    @Override
+    public CompletableFuture<Object> invoke(JsonCall call) {
+        return callWithJson(call.service(), call.id(), Invoker.request(call.method(), call.arguments()));
+    }
+
+    @Override
+    public CompletableFuture<Object> describe(String service) {
+        return callWithJson(service, "", Invoker.request("", List.of()));
+    }
+
+    private CompletableFuture<Object> callWithJson(String service, String id, byte[] request) {
+        checkName(service);
+        Optional<ServicesStateMachine> at = registry.serving();
+        if (at.isEmpty()) {
+            return CallbackFuture.failed(notYet());
+        } else if (request.length > ServiceCall.MAX_REQUEST_BYTES) {
+            return CallbackFuture.failed(
+                    new NotExecutedException(Outcome.Reason.TOO_LARGE, "the arguments have more than 1 MiB"));
+        }
+        registry.counters().calls.increment();
+        PendingCall caller = new PendingCall(service, id, at.get().context().future(), false);
+        at.get()
+                .submit(
+                        caller,
+                        at.get().encoding(service).orElse(registry.plain().name()),
+                        request);
+        return caller.result().thenApply(ResultCodec::readJson);
+    }
+
     private OutcomeUnknownException unknown(String why, Exception cause) {
         registry.counters().unknown.increment();
         return new OutcomeUnknownException(why, cause);
@@ -208,7 +239,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         // A blocking call does not complete on the callback thread, so a callback may wait for it.
         CompletableFuture<ByteBuffer> answer =
                 blocks ? new CallbackFuture<>(() -> {}) : at.get().context().future();
-        PendingCall caller = new PendingCall(invocation.service(), answer, blocks);
+        PendingCall caller = new PendingCall(invocation.service(), "", answer, blocks);
         if (!blocks) {
             outer.or(() -> suspectedCaller(invocation.service())).ifPresent(call -> call.mayWaitFor(caller));
         }

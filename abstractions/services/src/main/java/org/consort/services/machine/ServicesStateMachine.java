@@ -26,6 +26,7 @@ import org.consort.models.ModelStateMachine;
 import org.consort.models.Responses;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
+import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
@@ -129,12 +130,20 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     protected ByteBuffer execute(Entry entry, ByteReader in) {
         index = entry.index();
         return switch (in.getByte()) {
-            case EntryCodec.CALL -> call(entry, in);
+            case EntryCodec.CALL -> call(entry, "", in);
+            case EntryCodec.CALL_ONCE -> call(entry, in.getText(Limits.NAME_BYTES), in);
+            case EntryCodec.RESULT -> {
+                service(in.getText(Limits.NAME_BYTES))
+                        .ifPresent(service ->
+                                service.published(in.getLong(), in.getRest(2 * ServiceCall.MAX_RESULT_BYTES)));
+                yield NOTHING;
+            }
             case EntryCodec.REPLICATE -> replicate(entry, ReplicaRequest.read(in));
             case EntryCodec.RETIRE -> {
                 Optional<ReplicatedService> service = service(in.getText(Limits.NAME_BYTES));
                 boolean keeps = in.getByte() == 1;
                 service.ifPresent(s -> s.retire(entry.sender(), keeps, index));
+                service.ifPresent(this::removeIfEnded);
                 yield NOTHING;
             }
             case EntryCodec.REMOVE -> remove(in.getText(Limits.NAME_BYTES));
@@ -172,14 +181,34 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                     Outcome.Reason.REFUSED,
                     "service '" + name + "' has objects on " + users + ": close their registrations first");
         }
+        remove(service);
+        return NOTHING;
+    }
+
+    private void remove(ReplicatedService service) {
+        String name = service.descriptor().name();
+        service.ids().giveUpAll();
         service.state().drop();
         services.remove(name);
         registration(name).changed();
         shown();
-        return NOTHING;
     }
 
-    private ByteBuffer call(Entry entry, ByteReader in) {
+    /** An endpoint ends with its only object. Its name belongs to one run of one framework, so it would otherwise stay forever. */
+    private void removeIfEnded(ReplicatedService service) {
+        String name = service.descriptor().name();
+        if (name.startsWith(ServiceSpec.ENDPOINT_PREFIX)
+                && !service.descriptor().stateful()
+                && service.replicas().isEmpty()) {
+            lostAll(name, "the service was withdrawn");
+            remove(service);
+            if (registered(name).isEmpty()) {
+                registrations.remove(name);
+            }
+        }
+    }
+
+    private ByteBuffer call(Entry entry, String id, ByteReader in) {
         long token = in.getLong();
         String service = in.getText(Limits.NAME_BYTES);
         String encoding = in.getText(Limits.NAME_BYTES);
@@ -194,9 +223,27 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
         ServiceCall call =
                 new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.getRest(ServiceCall.MAX_REQUEST_BYTES)));
+        int checksum = id.isEmpty() ? 0 : CallIds.checksum(call.request());
+        Optional<CallIds.Call> first =
+                id.isEmpty() ? Optional.empty() : replicatedService.ids().byId(id);
+        if (first.isPresent() && first.get().checksum != checksum) {
+            return refused(
+                    entry,
+                    token,
+                    new EntryCodec.Refusal(
+                            Outcome.Reason.REFUSED,
+                            "the ID '" + id + "' belongs to another call: use a new ID for each call"));
+        } else if (first.isPresent()) {
+            if (entry.isLocal()) {
+                registry.callers().take(token).ifPresent(caller -> replicatedService.repeat(first.get(), caller));
+            }
+            return NOTHING;
+        }
         Optional<EntryCodec.Refusal> refusal = replicatedService.call(call, encoding);
         if (refusal.isPresent()) {
             return refused(entry, token, refusal.get());
+        } else if (!id.isEmpty()) {
+            replicatedService.ids().add(id, index, checksum);
         }
         if (entry.isLocal()) {
             registry.callers().take(token).ifPresent(caller -> awaiting.put(index, caller));
@@ -230,7 +277,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private void order(PendingCall caller, String encoding, byte[] request) {
         long token = registry.callers().add(caller);
         var unused = context()
-                .submit(EntryCodec.call(token, caller.service(), encoding, request), Delivery.ATOMIC)
+                .submit(EntryCodec.call(token, caller, encoding, request), Delivery.ATOMIC)
                 // If the call is in the log, the state machine has taken over the pending call.
                 .thenAccept(outcome -> registry.callers()
                         .take(token)
@@ -299,6 +346,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         index = view.index();
         present = view.members().stream().map(Member::id).toList();
         services.values().forEach(service -> service.viewChanged(index));
+        services.values().forEach(this::removeIfEnded);
         offers.retain(present);
         if (isMember()) {
             registry.names().forEach(name -> registration(name).look());
@@ -409,9 +457,19 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     void answer(long call, ByteBuffer result) {
         PendingCall caller = awaiting.remove(call);
         if (caller != null) {
-            byte[] copy = ServiceOperation.copy(result);
-            run(caller, () -> caller.result().complete(ByteBuffer.wrap(copy)));
+            answer(caller, ServiceOperation.copy(result));
         }
+    }
+
+    void answer(PendingCall caller, byte[] result) {
+        run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
+    }
+
+    /** Ends a repeated call. */
+    void resultUnknown(PendingCall caller) {
+        tell(
+                caller,
+                new OutcomeUnknownException("a call with this ID was made before, but its result is not known here"));
     }
 
     void lost(long call, String why) {
@@ -476,7 +534,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         for (long call : List.copyOf(awaiting.keySet())) {
             lost(call, "this member stopped before the result of the call was known");
         }
-        services.values().forEach(service -> service.state().detach());
+        services.values().forEach(service -> {
+            service.ids().giveUpAll();
+            service.state().detach();
+        });
     }
 
     @Override

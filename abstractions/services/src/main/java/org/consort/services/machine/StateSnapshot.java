@@ -16,7 +16,7 @@ import org.consort.spi.model.Snapshot;
  */
 record StateSnapshot(List<Part> parts) implements Snapshot {
 
-    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535631);
+    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535632);
 
     /** One service. */
     record Part(byte[] replicated, boolean current, byte[] checkpoint, List<ServiceOperation> operations) {}
@@ -39,6 +39,7 @@ record StateSnapshot(List<Part> parts) implements Snapshot {
         for (Replica replica : service.replicas().all()) {
             replica.writeTo(out);
         }
+        service.ids().write(out);
         service.replication().save(out);
         return out.toBytes();
     }

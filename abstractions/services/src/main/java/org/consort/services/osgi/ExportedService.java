@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ record ExportedService(
     static final String INTERFACES = EXPORTED + "interfaces";
     static final String CONFIGS = EXPORTED + "configs";
     static final String CONFIG = "consort.";
+    static final String FRAMEWORK = "endpoint.framework.uuid";
     static final String GROUP = "consort.group";
     static final String NAME = "consort.service";
     static final String STATELESS = "consort.service.stateless";
@@ -40,12 +42,14 @@ record ExportedService(
             Set.of(Constants.OBJECTCLASS, Constants.SERVICE_ID, Constants.SERVICE_BUNDLEID, Constants.SERVICE_SCOPE);
 
     /** The service's own properties, which its proxies have, too. Those that begin with a full stop are private. */
-    static Map<String, Object> properties(ServiceReference<?> reference) {
+    static Map<String, Object> properties(ServiceReference<?> reference, String framework) {
         Map<String, Object> own = new HashMap<>(FrameworkUtil.asMap(reference.getProperties()));
         own.keySet()
                 .removeIf(key -> key.startsWith(".")
                         || key.regionMatches(true, 0, EXPORTED, 0, EXPORTED.length())
                         || OF_FRAMEWORK.contains(key));
+        own.put(Intents.PROVIDED, Intents.provided(reference::getProperty).toArray(String[]::new));
+        own.put(FRAMEWORK, framework);
         return own;
     }
 
@@ -64,12 +68,7 @@ record ExportedService(
         if (group == null) {
             throw wrong(object, GROUP + " is missing: it names the group whose members replicate the service");
         }
-        List<String> intents = Stream.of("intents", "intents.extra")
-                .flatMap(each -> strings(properties.apply(EXPORTED + each)).stream())
-                .toList();
-        if (!intents.isEmpty()) {
-            throw wrong(object, EXPORTED + "intents requires " + intents + ", but Consort implements no intents");
-        }
+        checkIntents(object, properties);
         Class<?> type = type(object, properties);
         Object name = properties.apply(NAME);
         String results = String.valueOf(properties.apply(RESULTS));
@@ -85,6 +84,41 @@ record ExportedService(
                 Map.of(
                         STATELESS, "true".equals(String.valueOf(properties.apply(STATELESS))),
                         RESULTS, results.equals("compared")));
+    }
+
+    /**
+     * Reads the properties of a service that names no configuration, and so was written for any provider. It is not replicated: each of its exported
+     * interfaces becomes an endpoint with this one object.
+     *
+     * @param id identifies the service among those of all nodes
+     * @throws IllegalArgumentException says which property is wrong
+     */
+    static List<ExportedService> endpoints(
+            Object object, Function<String, @Nullable Object> properties, String defaultGroup, String id) {
+        checkIntents(object, properties);
+        String group = String.valueOf(Objects.requireNonNullElse(properties.apply(GROUP), defaultGroup));
+        List<ExportedService> endpoints = new ArrayList<>();
+        for (Class<?> type : exported(object, properties)) {
+            String name = ServiceSpec.ENDPOINT_PREFIX + id + "."
+                    + Integer.toHexString(type.getName().hashCode());
+            endpoints.add(
+                    new ExportedService(type, object, group, name, ServiceSpec.HOT_STANDBY, Map.of(STATELESS, true)));
+        }
+        if (endpoints.isEmpty()) {
+            throw wrong(object, INTERFACES + " names none of the interfaces with which it is registered");
+        }
+        return endpoints;
+    }
+
+    private static void checkIntents(Object object, Function<String, @Nullable Object> properties) {
+        var unused = Intents.timeout(properties);
+        List<String> missing = Intents.missing(properties);
+        if (!missing.isEmpty()) {
+            throw wrong(
+                    object,
+                    "it requires the intents " + missing + ", but Consort implements only " + Intents.BASIC + " and "
+                            + Intents.ASYNC);
+        }
     }
 
     private static String defaultName(Object object, Class<?> type) {
@@ -116,21 +150,24 @@ record ExportedService(
     }
 
     private static Class<?> type(Object object, Function<String, @Nullable Object> properties) {
-        List<String> wanted = strings(properties.apply(INTERFACES));
-        List<String> offered = strings(properties.apply(Constants.OBJECTCLASS));
-        List<Class<?>> found = new ArrayList<>();
-        for (Class<?> each : interfaces(object.getClass())) {
-            if (offered.contains(each.getName()) && (wanted.contains("*") || wanted.contains(each.getName()))) {
-                found.add(each);
-            }
-        }
+        List<Class<?>> found = exported(object, properties);
         if (found.size() != 1) {
             throw wrong(
                     object,
-                    INTERFACES + " is " + wanted + ", which names " + found.size() + " interfaces of " + offered
+                    INTERFACES + " is " + strings(properties.apply(INTERFACES)) + ", which names " + found.size()
+                            + " interfaces of " + strings(properties.apply(Constants.OBJECTCLASS))
                             + "; it must name one");
         }
         return found.get(0);
+    }
+
+    private static List<Class<?>> exported(Object object, Function<String, @Nullable Object> properties) {
+        List<String> wanted = strings(properties.apply(INTERFACES));
+        List<String> offered = strings(properties.apply(Constants.OBJECTCLASS));
+        return interfaces(object.getClass()).stream()
+                .filter(each ->
+                        offered.contains(each.getName()) && (wanted.contains("*") || wanted.contains(each.getName())))
+                .toList();
     }
 
     private static List<Class<?>> interfaces(Class<?> type) {
@@ -143,7 +180,7 @@ record ExportedService(
                 .toList();
     }
 
-    private static List<String> strings(@Nullable Object value) {
+    static List<String> strings(@Nullable Object value) {
         if (value instanceof String[] several) {
             return List.of(several);
         } else if (value instanceof Iterable<?> several) {
@@ -155,6 +192,6 @@ record ExportedService(
     }
 
     private static IllegalArgumentException wrong(Object object, String what) {
-        return new IllegalArgumentException("service " + object.getClass().getName() + " is not replicated: " + what);
+        return new IllegalArgumentException("service " + object.getClass().getName() + " is not exported: " + what);
     }
 }

@@ -8,10 +8,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Registration;
 import org.consort.service.ServiceInfo;
+import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceFactory;
 import org.osgi.framework.ServiceRegistration;
@@ -31,6 +33,7 @@ final class ImportedServices {
             List<String> interfaces, Map<String, Object> properties, ServiceRegistration<?> registration) {}
 
     private final BundleContext bundles;
+    private final String framework;
     private final String group;
     private final Services services;
     private final Map<String, ServiceProxies> offered = new ConcurrentHashMap<>();
@@ -38,6 +41,7 @@ final class ImportedServices {
 
     ImportedServices(BundleContext bundles, String group, Services services) {
         this.bundles = asExtender(bundles);
+        this.framework = bundles.getProperty(Constants.FRAMEWORK_UUID);
         this.group = group;
         this.services = services;
         this.watch = services.watch(this::changed);
@@ -74,6 +78,11 @@ final class ImportedServices {
     }
 
     private void offer(ServiceInfo info, Map<String, Object> own) {
+        // The bundles of this framework use an endpoint's own object.
+        if (info.name().startsWith(ServiceSpec.ENDPOINT_PREFIX)
+                && framework.equals(own.get(ExportedService.FRAMEWORK))) {
+            return;
+        }
         ServiceProxies last = offered.get(info.name());
         if (last != null && last.properties().equals(own)) {
             return;
@@ -82,6 +91,7 @@ final class ImportedServices {
         all.putAll(own);
         all.put("service.imported", "true");
         all.put("service.imported.configs", new String[] {ExportedService.CONFIG + info.algorithm()});
+        all.put("endpoint.id", "consort:" + group + "/" + info.name());
         all.put(ExportedService.GROUP, group);
         all.put(ExportedService.NAME, info.name());
         Hashtable<String, Object> properties = new Hashtable<>(all);
@@ -120,7 +130,10 @@ final class ImportedServices {
         public @Nullable Object getService(Bundle bundle, ServiceRegistration<Object> registration) {
             try {
                 return RemoteProxy.of(
-                        services, bundle.loadClass(info.interfaces().get(0)), info.name());
+                        services,
+                        bundle.loadClass(info.interfaces().get(0)),
+                        info.name(),
+                        Intents.timeout(registration.getReference()::getProperty));
             } catch (ClassNotFoundException e) {
                 // A bundle that does not see the interface can't use the proxy. The framework reports that there is no
                 // service object.

@@ -1,10 +1,14 @@
 package org.consort.services.osgi;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Registration;
 import org.consort.service.Services;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
@@ -15,6 +19,8 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The distribution provider of the Remote Services specification: replicates OSGi services whose properties ask for it, and registers proxies of the
@@ -22,7 +28,7 @@ import org.osgi.util.tracker.ServiceTrackerCustomizer;
  *
  * <p>{@code service.exported.interfaces} and {@code service.exported.configs=consort.ALGORITHM} export a service, {@code consort.group} names the
  * group, and {@code consort.service} the service. A proxy has the service's own properties, {@code service.imported=true}, {@code consort.group} and
- * {@code consort.service}.
+ * {@code consort.service}. A service without {@code service.exported.configs} is exported as an endpoint, which has one object.
  */
 @Component(
         service = Whiteboard.class,
@@ -30,19 +36,29 @@ import org.osgi.util.tracker.ServiceTrackerCustomizer;
         property = {
             "remote.configs.supported=consort.active",
             "remote.configs.supported=consort.hot-standby",
-            "remote.intents.supported="
+            "remote.intents.supported=" + Intents.BASIC,
+            "remote.intents.supported=" + Intents.ASYNC
         })
-public final class Whiteboard implements ServiceTrackerCustomizer<Object, ExportedService> {
+public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object> {
 
-    private static final String FILTER =
-            "(&(" + ExportedService.INTERFACES + "=*)(" + ExportedService.CONFIGS + "=consort.*))";
+    private static final Logger LOG = LoggerFactory.getLogger(Whiteboard.class);
+    private static final String FILTER = "(&(" + ExportedService.INTERFACES + "=*)(|(" + ExportedService.CONFIGS
+            + "=consort.*)(!(" + ExportedService.CONFIGS + "=*))))";
+
+    /** The framework property with the group of endpoints that name none. */
+    private static final String DEFAULT_GROUP = "consort.remote.group";
 
     /** An exported object in a group. It is registered while both are present. */
-    private record ExportedObject(ServiceReference<?> reference, String group) {}
+    private record ExportedObject(ServiceReference<?> reference, String group, String name) {
+
+        ExportedObject(ServiceReference<?> reference, ExportedService exported) {
+            this(reference, exported.group(), exported.name());
+        }
+    }
 
     private final BundleContext bundles;
-    private final ServiceTracker<Object, ExportedService> tracker;
-    private final Map<ServiceReference<?>, ExportedService> exports = new ConcurrentHashMap<>();
+    private final ServiceTracker<Object, Object> tracker;
+    private final Map<ServiceReference<?>, List<ExportedService>> exports = new ConcurrentHashMap<>();
     private final Map<String, Services> groups = new ConcurrentHashMap<>();
     private final Map<ExportedObject, Registration> registered = new ConcurrentHashMap<>();
     private final Map<String, ImportedServices> imports = new ConcurrentHashMap<>();
@@ -68,18 +84,15 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
         String group = String.valueOf(properties.get(ExportedService.GROUP));
         groups.put(group, services);
         imports.put(group, new ImportedServices(bundles, group, services));
-        IllegalArgumentException wrong = new IllegalArgumentException(
-                "some services are not replicated in group " + group + "; see the suppressed exceptions");
         exports.forEach((reference, exported) -> {
             try {
-                replicate(new ExportedObject(reference, group), exported);
+                exported.stream()
+                        .filter(each -> each.group().equals(group))
+                        .forEach(each -> replicate(reference, each));
             } catch (RuntimeException e) {
-                wrong.addSuppressed(e);
+                logNotExported(reference, e);
             }
         });
-        if (wrong.getSuppressed().length > 0) {
-            throw wrong;
-        }
     }
 
     /** The services of a group are no longer available. */
@@ -90,24 +103,30 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
             if (gone != null) {
                 gone.close();
             }
-            exports.keySet().forEach(reference -> leave(new ExportedObject(reference, group)));
+            registered.keySet().stream()
+                    .filter(object -> object.group().equals(group))
+                    .forEach(this::leave);
         }
     }
 
     /** Registers an object with a group, or gives it its present properties if it is registered already. */
-    private void replicate(ExportedObject object, ExportedService exported) {
+    private void replicate(ServiceReference<?> reference, ExportedService exported) {
+        ExportedObject object = new ExportedObject(reference, exported);
         Services services = groups.get(object.group());
-        if (services == null || !exported.group().equals(object.group())) {
+        if (services == null) {
             return;
         }
         registered.compute(object, (o, last) -> {
-            Registration next = exported.register(services, ExportedService.properties(object.reference()));
+            Registration next = exported.register(
+                    services, ExportedService.properties(reference, bundles.getProperty(Constants.FRAMEWORK_UUID)));
             if (last != null) {
                 last.close();
             }
             return next;
         });
-        if (!exports.containsKey(object.reference()) || groups.get(object.group()) != services) {
+        if (exports.getOrDefault(reference, List.of()).stream()
+                        .noneMatch(each -> new ExportedObject(reference, each).equals(object))
+                || groups.get(object.group()) != services) {
             leave(object);
         }
     }
@@ -119,37 +138,60 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Export
         }
     }
 
-    /** Registers an exported service. If its properties are wrong, this throws, and the framework logs the exception. */
+    /** Registers an exported service. */
     @Override
-    public ExportedService addingService(ServiceReference<Object> reference) {
+    public Object addingService(ServiceReference<Object> reference) {
+        Object object = bundles.getService(reference);
+        if (object != null) {
+            modifiedService(reference, object);
+        }
+        return object;
+    }
+
+    /** The properties of an exported service have changed. If they are wrong, it is not exported. An exception here would stop the tracker. */
+    @Override
+    public void modifiedService(ServiceReference<Object> reference, Object object) {
         try {
-            ExportedService exported = ExportedService.of(bundles.getService(reference), reference::getProperty);
-            exports.put(reference, exported);
-            replicate(new ExportedObject(reference, exported.group()), exported);
-            return exported;
+            List<ExportedService> exported = read(reference, object);
+            Objects.requireNonNullElse(exports.put(reference, exported), exported).stream()
+                    .filter(last -> !exported.contains(last))
+                    .forEach(last -> leave(new ExportedObject(reference, last)));
+            exported.forEach(each -> replicate(reference, each));
         } catch (RuntimeException e) {
-            exports.remove(reference);
-            bundles.ungetService(reference);
-            throw e;
+            withdraw(reference);
+            logNotExported(reference, e);
         }
     }
 
-    /** The properties of an exported service have changed. */
-    @Override
-    public void modifiedService(ServiceReference<Object> reference, ExportedService old) {
-        ExportedService exported = ExportedService.of(old.object(), reference::getProperty);
-        ExportedService last = exports.put(reference, exported);
-        if (last != null && !last.equals(exported)) {
-            leave(new ExportedObject(reference, last.group()));
-        }
-        replicate(new ExportedObject(reference, exported.group()), exported);
+    private static void logNotExported(ServiceReference<?> reference, RuntimeException why) {
+        LOG.error(
+                "CONSORT-S101 service {} of bundle {} can't be exported: {}",
+                reference,
+                reference.getBundle(),
+                why.toString());
     }
 
-    /** An exported service is gone. Its state stays in the group. */
+    private List<ExportedService> read(ServiceReference<?> reference, Object object) {
+        if (reference.getProperty(ExportedService.CONFIGS) != null) {
+            return List.of(ExportedService.of(object, reference::getProperty));
+        }
+        return ExportedService.endpoints(
+                object,
+                reference::getProperty,
+                Objects.requireNonNullElse(bundles.getProperty(DEFAULT_GROUP), "main"),
+                bundles.getProperty(Constants.FRAMEWORK_UUID).replace("-", "") + "."
+                        + reference.getProperty(Constants.SERVICE_ID));
+    }
+
+    /** An exported service is gone. The state of a replicated one stays in the group. */
     @Override
-    public void removedService(ServiceReference<Object> reference, ExportedService old) {
-        ExportedService exported = exports.remove(reference);
-        leave(new ExportedObject(reference, exported == null ? old.group() : exported.group()));
+    public void removedService(ServiceReference<Object> reference, Object object) {
+        withdraw(reference);
         bundles.ungetService(reference);
+    }
+
+    private void withdraw(ServiceReference<?> reference) {
+        Optional.ofNullable(exports.remove(reference))
+                .ifPresent(all -> all.forEach(each -> leave(new ExportedObject(reference, each))));
     }
 }

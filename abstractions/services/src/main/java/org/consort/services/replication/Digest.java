@@ -13,7 +13,12 @@ record Digest(boolean whole, long value) {
     static final Digest PARTIAL = new Digest(false, 0);
     private static final long PRIME = 0x100000001b3L;
 
-    Digest with(ByteBuffer result) {
+    /** Results of this kind and above describe the service's interface, which may differ during an update. The kind is the first byte. */
+    private static final int FIRST_DESCRIPTIVE_KIND = 3;
+
+    Digest with(ByteBuffer bytes) {
+        boolean describes = bytes.hasRemaining() && bytes.get(bytes.position()) >= FIRST_DESCRIPTIVE_KIND;
+        ByteBuffer result = describes ? bytes.slice(bytes.position(), 1) : bytes;
         long sum = value ^ result.remaining();
         for (int i = result.position(); i < result.limit(); i++) {
             sum = (sum ^ result.get(i) & 0xff) * PRIME;

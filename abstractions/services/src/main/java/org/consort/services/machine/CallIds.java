@@ -1,0 +1,129 @@
+package org.consort.services.machine;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last calls of a service that had an ID, so that a repetition is not executed again. The IDs are replicated state. The results are local: a member
+ * knows those that its algorithm has passed to it, and learns others from the log when a call is repeated. Group's thread.
+ */
+final class CallIds {
+
+    static final int LIMIT = 1 << 15;
+    private static final int RESULT_BYTES_LIMIT = 16 << 20;
+    private static final int WAITING_LIMIT = 16;
+
+    /** The first call with an ID. */
+    static final class Call {
+        final long index;
+        final int checksum;
+
+        byte @Nullable [] result;
+
+        /** Whether a member has asked for the result before this one knew it. */
+        boolean isWanted;
+
+        /** The callers at this member that have repeated it. */
+        final List<PendingCall> waiting = new ArrayList<>();
+
+        private Call(long index, int checksum) {
+            this.index = index;
+            this.checksum = checksum;
+        }
+    }
+
+    private final Map<String, Call> byId = new LinkedHashMap<>();
+    private final Map<Long, Call> byIndex = new HashMap<>();
+    private final Deque<Call> withResult = new ArrayDeque<>();
+    private final Consumer<PendingCall> giveUp;
+    private long resultBytes;
+
+    /** @param giveUp tells a caller that the result is unknown */
+    CallIds(Consumer<PendingCall> giveUp) {
+        this.giveUp = giveUp;
+    }
+
+    static int checksum(ByteBuffer request) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(request);
+        return (int) checksum.getValue();
+    }
+
+    Optional<Call> byId(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
+    Optional<Call> byIndex(long index) {
+        return byIndex.isEmpty() ? Optional.empty() : Optional.ofNullable(byIndex.get(index));
+    }
+
+    void add(String id, long index, int checksum) {
+        Call call = new Call(index, checksum);
+        byId.put(id, call);
+        byIndex.put(index, call);
+        if (byId.size() > LIMIT) {
+            Iterator<Call> all = byId.values().iterator();
+            Call oldest = all.next();
+            all.remove();
+            byIndex.remove(oldest.index);
+            giveUp(oldest);
+        }
+    }
+
+    /** Callers give up without notice, so only the latest ones are kept. */
+    void await(Call call, PendingCall caller) {
+        call.waiting.add(caller);
+        if (call.waiting.size() > WAITING_LIMIT) {
+            giveUp.accept(call.waiting.remove(0));
+        }
+    }
+
+    void keep(Call call, byte[] result) {
+        call.result = result;
+        withResult.add(call);
+        resultBytes += result.length;
+        while (resultBytes > RESULT_BYTES_LIMIT || withResult.size() > LIMIT) {
+            Call oldest = withResult.remove();
+            resultBytes -= requireNonNull(oldest.result).length;
+            oldest.result = null;
+        }
+    }
+
+    void giveUp(Call call) {
+        call.waiting.forEach(giveUp);
+        call.waiting.clear();
+    }
+
+    void giveUpAll() {
+        byId.values().forEach(this::giveUp);
+    }
+
+    void write(ByteWriter out) {
+        out.putList(
+                byId.entrySet(),
+                (to, entry) -> to.putText(entry.getKey())
+                        .putLong(entry.getValue().index)
+                        .putInt(entry.getValue().checksum));
+    }
+
+    void read(ByteReader in) {
+        for (int left = in.count(LIMIT, 1); left > 0; left--) {
+            add(in.getText(Limits.NAME_BYTES), in.getLong(), in.getInt());
+        }
+    }
+}
