@@ -81,6 +81,11 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-aeron</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-database</artifactId>
       <scope>test</scope>
     </dependency>

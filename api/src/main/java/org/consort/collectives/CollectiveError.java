@@ -6,7 +6,7 @@ import org.consort.ErrorCode;
 public enum CollectiveError implements ErrorCode {
     /** A member has crashed, has left the view, or has closed the communicator. */
     MEMBER_FAILED,
-    /** A member has revoked the communicator, or could not send its data. */
+    /** A member has revoked the communicator, has given up waiting, or could not send its data, for example over a broken link. */
     REVOKED,
     /** The members have called different operations, or have passed arguments that do not agree. This is a bug of the application. */
     MISMATCH,
@@ -14,6 +14,8 @@ public enum CollectiveError implements ErrorCode {
     ABORTED,
     /** The communicator runs without this member, and its mode takes no spares. */
     ALREADY_STARTED,
+    /** This member was a spare, and all members with a rank have closed the communicator or are lost. */
+    ENDED,
     /** The group has 1,024 communicators already. */
     TOO_MANY
 }

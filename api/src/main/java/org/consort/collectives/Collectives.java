@@ -31,7 +31,8 @@ public interface Collectives {
      * @param mode the same at all members
      * @return fails with a {@link RejectedException} whose code is {@link CollectiveError#MISMATCH}, {@link CollectiveError#ALREADY_STARTED} or
      *     {@link CollectiveError#TOO_MANY}. Fails with a {@link NotExecutedException} if this node is not in the group, or has joined this
-     *     communicator already
+     *     communicator already, and with an {@link org.consort.OutcomeUnknownException} if it is excluded while it waits. A spare that was not needed gets
+     *     {@link CollectiveError#ENDED}
      * @throws IllegalArgumentException if the name or the size is invalid
      */
     CompletableFuture<Communicator> join(String name, int size, FailureMode mode);

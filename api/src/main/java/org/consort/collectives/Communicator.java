@@ -17,13 +17,14 @@ import org.consort.RejectedException;
  * <p><b>Failures.</b> An operation succeeds at all members or at none. If a member crashes, leaves the view or closes the communicator, all others get
  * the same {@link RejectedException} from the same operation, and from all later ones. Its code is a {@link CollectiveError}. {@link #recover} then
  * returns the communicator with which they continue. A member that is itself excluded from the group gets an {@link OutcomeUnknownException}, and has
- * to {@linkplain Collectives#join join} again.
+ * lost its rank.
  *
  * <p><b>Data</b> is an array of {@code byte}, {@code short}, {@code int}, {@code long}, {@code float} or {@code double}, or the remaining elements of
  * the corresponding {@link java.nio.Buffer}. It may have up to {@link #DATA_LIMIT_BYTES}, and is copied before the call returns. A result is a new
  * array, or a new buffer on the heap. Other types, larger data and a root without a member cause an {@link IllegalArgumentException}.
  *
- * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Up to 1,024 operations may be outstanding; they run one at a time, in
+ * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Up to 1,024 operations may be outstanding, and one more revokes the
+ * communicator. They run one at a time, in
  * the order of the calls. Futures complete on the {@linkplain Group callback thread}. They have no timeout. Cancelling one, or letting it
  * {@linkplain CompletableFuture#orTimeout time out}, {@linkplain #revoke revokes} the communicator; the operation may still succeed at the others.
  */
@@ -44,8 +45,17 @@ public interface Communicator extends AutoCloseable {
     /** The members by rank, in ascending order. A blank rank is missing. Use them for {@linkplain Messenger direct messages}. */
     Map<Integer, MemberId> members();
 
-    /** The ranks whose members were not in the previous communicator, and so may need the application's state. All ranks in the first one. */
+    /**
+     * The ranks whose members had completed no operation when this communicator started, and so may lack the application's state. Send that state in the
+     * first operation: after it, a member no longer counts as new.
+     */
     Set<Integer> newRanks();
+
+    /**
+     * How many operations have succeeded. Once {@link #recover} has completed, this is final, and the same at all survivors. A member that has given up
+     * waiting for an operation learns here whether the others have its result.
+     */
+    long completedOperations();
 
     /** Waits for all members. */
     CompletableFuture<Void> barrier();
@@ -86,7 +96,7 @@ public interface Communicator extends AutoCloseable {
     <A> CompletableFuture<A> allReduce(A data, Reduction reduction);
 
     /**
-     * Makes the current operation and all later ones fail at all members, with {@link CollectiveError#REVOKED}. Call it when this member can't continue
+     * Makes all operations that the group has not completed yet fail at all members, with {@link CollectiveError#REVOKED}. Call it when this member can't continue
      * with the computation, so that the others do not wait for it.
      *
      * @param why a part of the exception's detail; only the first 200 characters are sent

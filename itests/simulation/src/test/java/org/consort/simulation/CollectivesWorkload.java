@@ -29,6 +29,7 @@ final class CollectivesWorkload implements Application {
     static final int OPERATIONS = 1_000;
     private static final int OPERATIONS_AFTER_FAULTS = 20;
     private static final int LARGE = 600;
+    private static final int SEVERAL_CHUNKS = 80_000;
 
     private record Position(long communicator, int operation) {}
 
@@ -83,7 +84,7 @@ final class CollectivesWorkload implements Application {
 
     private void agree(Position position, String outcome) {
         String first = outcomes.putIfAbsent(position, outcome);
-        if (outcome.equals("a wrong result") || outcome.contains("MISMATCH")) {
+        if (outcome.equals("a wrong result") || outcome.contains("MISMATCH") || outcome.contains("can't process")) {
             violations.add("Validity: " + position + " ended with " + outcome);
         } else if (first != null && !first.equals(outcome)) {
             violations.add("Agreement: " + position + " ended with " + first + ", and with " + outcome);
@@ -98,7 +99,7 @@ final class CollectivesWorkload implements Application {
     private static CompletableFuture<Boolean> operation(Communicator on, SeededRandom random) {
         Set<Integer> ranks = on.members().keySet();
         int root = random.pick(List.copyOf(ranks));
-        int length = random.chance(0.3) ? LARGE : 3;
+        int length = random.chance(0.003) ? SEVERAL_CHUNKS : random.chance(0.3) ? LARGE : 3;
         long salt = random.below(1_000_000);
         Function<Integer, long[]> data = rank -> LongStream.range(0, ranks.contains(rank) ? length : 0)
                 .map(i -> salt + i * (rank + 1))

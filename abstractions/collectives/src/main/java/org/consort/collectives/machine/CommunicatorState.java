@@ -61,6 +61,12 @@ final class CommunicatorState {
         /** Whether it has received its result, or has asked to recover, depending on the phase. */
         boolean isReady;
 
+        /** Whether it has taken part in no operation that has completed. */
+        boolean isNew = true;
+
+        /** Whether it has waited without a rank while the communicator was running. */
+        boolean isSpare;
+
         Process(MemberId member, long token) {
             this.member = member;
             this.token = token;
@@ -194,6 +200,11 @@ final class CommunicatorState {
     void advance(View view, long index) {
         if (ranks.isEmpty()) {
             phase = Phase.JOINING;
+            waiting.stream()
+                    .filter(process -> process.isSpare)
+                    .forEach(process ->
+                            reject(process, CollectiveError.ENDED, "it has ended without needing this spare"));
+            waiting.removeIf(process -> process.isSpare);
         }
         if (phase == Phase.JOINING && waiting.size() >= size) {
             waiting.subList(0, size).sort(Comparator.comparingInt(process -> view.rankOf(process.member)));
@@ -205,7 +216,10 @@ final class CommunicatorState {
                 start(index);
             }
         }
-        if (mode != FailureMode.REBUILD && (phase == Phase.CALLING || phase == Phase.TRANSFERRING)) {
+        boolean isRunning = phase == Phase.CALLING || phase == Phase.TRANSFERRING;
+        if (isRunning && mode == FailureMode.REBUILD) {
+            waiting.forEach(process -> process.isSpare = true);
+        } else if (isRunning) {
             waiting.forEach(process -> reject(
                     process,
                     CollectiveError.ALREADY_STARTED,
@@ -222,10 +236,8 @@ final class CommunicatorState {
     }
 
     private void start(long index) {
-        Set<Integer> newRanks = new TreeSet<>();
         if (phase == Phase.JOINING || mode == FailureMode.REBUILD) {
-            IntStream.range(0, size).filter(rank -> !ranks.containsKey(rank)).forEach(newRanks::add);
-            newRanks.forEach(rank -> ranks.put(rank, waiting.remove(0)));
+            IntStream.range(0, size).forEach(rank -> ranks.computeIfAbsent(rank, free -> waiting.remove(0)));
         } else if (mode == FailureMode.SHRINK) {
             List<Process> remaining = List.copyOf(ranks.values());
             ranks.clear();
@@ -233,6 +245,8 @@ final class CommunicatorState {
         }
         Map<Integer, MemberId> members = new TreeMap<>();
         ranks.forEach((rank, process) -> members.put(rank, process.member));
+        Set<Integer> newRanks = new TreeSet<>(ranks.keySet());
+        newRanks.removeIf(rank -> !requireNonNull(ranks.get(rank)).isNew);
         Ranks assigned = new Ranks(
                 index,
                 mode == FailureMode.SHRINK ? ranks.size() : size,
@@ -251,6 +265,7 @@ final class CommunicatorState {
         }
         if (calls.values().stream().allMatch(Contribution::isInline)) {
             completed++;
+            ranks.values().forEach(process -> process.isNew = false);
             enter(Phase.CALLING);
             tellRanks(Participant::completed);
         } else {
@@ -307,6 +322,8 @@ final class CommunicatorState {
         out.putId(process.member)
                 .putLong(process.token)
                 .putFlag(process.isReady)
+                .putFlag(process.isNew)
+                .putFlag(process.isSpare)
                 .putFlag(process.call != null);
         if (process.call != null) {
             process.call.write(out);
@@ -332,6 +349,8 @@ final class CommunicatorState {
     private static Process readProcess(ByteReader in) {
         Process process = new Process(in.getId(), in.getLong());
         process.isReady = in.getFlag();
+        process.isNew = in.getFlag();
+        process.isSpare = in.getFlag();
         process.call = in.getFlag() ? Contribution.read(in) : null;
         return process;
     }

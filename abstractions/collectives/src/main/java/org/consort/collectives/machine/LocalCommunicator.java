@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.consort.ConsortException;
@@ -36,6 +37,7 @@ final class LocalCommunicator implements Communicator {
     private final Participants node;
     private final Participant participant;
     private final int rank;
+    private final AtomicLong completed = new AtomicLong();
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicReference<@Nullable CompletableFuture<Communicator>> recovered = new AtomicReference<>();
 
@@ -64,12 +66,19 @@ final class LocalCommunicator implements Communicator {
 
         void succeed() {
             answer();
-            future.complete(result);
+            completed.incrementAndGet();
+            if (!future.complete(result)) {
+                giveUp();
+            }
         }
 
         void fail(ConsortException why) {
             answer();
             future.completeExceptionally(why);
+        }
+
+        private void giveUp() {
+            revoke("a caller has given up waiting for " + operation);
         }
 
         private void answer() {
@@ -88,6 +97,11 @@ final class LocalCommunicator implements Communicator {
     @Override
     public long id() {
         return ranks.index();
+    }
+
+    @Override
+    public long completedOperations() {
+        return completed.get();
     }
 
     @Override
@@ -172,18 +186,20 @@ final class LocalCommunicator implements Communicator {
         }
         boolean isIgnored =
                 (operation.kind() == Kind.BROADCAST || operation.kind() == Kind.SCATTER) && rank != operation.root();
-        Call<R> call =
-                new Call<>(operation, isIgnored ? new byte[0] : operation.type().encode(data), decoder);
-        if (outstanding.incrementAndGet() > CALL_LIMIT) {
-            outstanding.decrementAndGet();
-            return ValueFuture.failed(new Outcome.NotExecuted<>(
-                    Outcome.Reason.BUSY,
-                    CALL_LIMIT + " operations are outstanding: wait for one of them, and repeat this call"));
+        boolean isTooMany = outstanding.get() >= CALL_LIMIT;
+        if (isTooMany) {
+            // If only this call failed, the next one would meet the call that the others have made in its place.
+            revoke("it has more than " + CALL_LIMIT + " outstanding operations: wait for earlier ones");
         }
+        Call<R> call = new Call<>(
+                operation,
+                isIgnored || isTooMany ? new byte[0] : operation.type().encode(data),
+                decoder);
+        outstanding.incrementAndGet();
         node.execute(() -> participant.call(this, call));
         var unused = call.future.whenComplete((result, thrown) -> {
             if (!call.isAnswered) {
-                revoke("a caller has given up waiting for " + operation);
+                call.giveUp();
             }
         });
         return call.future;
@@ -197,8 +213,8 @@ final class LocalCommunicator implements Communicator {
 
     @Override
     public CompletableFuture<Communicator> recover() {
-        CompletableFuture<Communicator> next = node.future();
-        if (recovered.compareAndSet(null, next)) {
+        CompletableFuture<Outcome<Communicator>> next = node.future();
+        if (recovered.compareAndSet(null, ValueFuture.of(next))) {
             node.execute(() -> participant.recover(this, next));
         }
         return requireNonNull(recovered.get());

@@ -14,6 +14,8 @@ import org.consort.ConsortException;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
+import org.consort.Receipt;
+import org.consort.Recipient;
 import org.consort.RejectedException;
 import org.consort.collectives.CollectiveError;
 import org.consort.collectives.Collectives;
@@ -41,9 +43,8 @@ final class Participant {
     private @Nullable LocalCommunicator current;
 
     /** The caller of {@code join} or {@code recover}. */
-    private @Nullable CompletableFuture<Communicator> starting;
+    private @Nullable CompletableFuture<Outcome<Communicator>> starting;
 
-    private long completed;
     private @Nullable RingTransfer transfer;
 
     /** Chunks that have overtaken the log. */
@@ -68,12 +69,12 @@ final class Participant {
 
     // ---- the application's calls
 
-    void join(int size, CompletableFuture<Communicator> joined) {
+    void join(int size, CompletableFuture<Outcome<Communicator>> joined) {
         submit(Command.Type.JOIN, body -> body.putInt(size).putByte(mode.ordinal()));
         awaitStart(joined);
     }
 
-    private void awaitStart(CompletableFuture<Communicator> caller) {
+    private void awaitStart(CompletableFuture<Outcome<Communicator>> caller) {
         starting = caller;
         var unused = caller.whenComplete((result, failure) -> node.execute(this::closeIfCancelled));
     }
@@ -110,9 +111,9 @@ final class Participant {
         }
     }
 
-    void recover(LocalCommunicator from, CompletableFuture<Communicator> recovered) {
+    void recover(LocalCommunicator from, CompletableFuture<Outcome<Communicator>> recovered) {
         if (ended != null) {
-            recovered.completeExceptionally(ended);
+            recovered.complete(ended.outcome());
             return;
         }
         if (from.failure == null) {
@@ -141,10 +142,10 @@ final class Participant {
                             why.detail() + "; the operation may have completed at the other members"));
         }
         failCalls(why);
-        CompletableFuture<Communicator> caller = starting;
+        CompletableFuture<Outcome<Communicator>> caller = starting;
         starting = null;
         if (caller != null) {
-            caller.completeExceptionally(why);
+            caller.complete(why.outcome());
         }
     }
 
@@ -161,11 +162,10 @@ final class Participant {
     // ---- the group's decisions
 
     void started(Ranks ranks) {
-        completed = 0;
         current = new LocalCommunicator(node, this, ranks);
-        CompletableFuture<Communicator> caller = requireNonNull(starting);
+        CompletableFuture<Outcome<Communicator>> caller = requireNonNull(starting);
         starting = null;
-        if (!caller.complete(current)) {
+        if (!caller.complete(new Outcome.Done<>(Receipt.NONE, current))) {
             close();
         }
     }
@@ -190,7 +190,7 @@ final class Participant {
             return;
         }
         revokeIfFails(() -> {
-            RingTransfer begun = new RingTransfer(on, call, all, new Link(on.ranks));
+            RingTransfer begun = new RingTransfer(on, call, all, new Link(on));
             transfer = begun;
             begun.begin();
             early.forEach(begun::received);
@@ -199,7 +199,6 @@ final class Participant {
     }
 
     void completed() {
-        completed++;
         endTransfer();
         LocalCommunicator.Call<?> call = calls.remove();
         callNext();
@@ -213,7 +212,7 @@ final class Participant {
         if (current == null
                 || calls.isEmpty()
                 || chunk.getLong() != current.ranks.index()
-                || chunk.getLong() != completed) {
+                || chunk.getLong() != current.completedOperations()) {
             return;
         }
         RingTransfer running = transfer;
@@ -243,28 +242,24 @@ final class Participant {
 
     /** Connects a transfer to the other members. */
     private final class Link implements RingTransfer.Output {
-        private final Ranks ranks;
+        private final LocalCommunicator on;
 
-        Link(Ranks ranks) {
-            this.ranks = ranks;
+        Link(LocalCommunicator on) {
+            this.on = on;
         }
 
         @Override
         public void send(int rank, Consumer<ByteWriter> chunk, Consumer<Outcome<Void>> then) {
             ByteWriter out =
-                    Names.write(new ByteWriter(), name).putLong(ranks.index()).putLong(completed);
+                    Names.write(new ByteWriter(), name).putLong(on.id()).putLong(on.completedOperations());
             chunk.accept(out);
-            var unused = Outcome.of(node.messenger()
-                            .to(requireNonNull(ranks.members().get(rank)))
-                            .send(out.buffer()))
-                    .thenAccept(outcome -> {
-                        if (outcome instanceof Outcome.NotExecuted<?> refusal
-                                && refusal.reason() == Outcome.Reason.BUSY) {
-                            node.execute(() -> node.retryLater(() -> then.accept(outcome)));
-                        } else {
-                            node.execute(() -> then.accept(outcome));
-                        }
-                    });
+            Recipient member = node.messenger().to(requireNonNull(on.members().get(rank)));
+            var unused = Outcome.of(member.send(out.buffer())).thenAccept(outcome -> {
+                Runnable next = () -> revokeIfFails(() -> then.accept(outcome));
+                boolean isBusy =
+                        outcome instanceof Outcome.NotExecuted<?> refusal && refusal.reason() == Outcome.Reason.BUSY;
+                node.execute(isBusy ? () -> node.retryLater(next) : next);
+            });
         }
 
         @Override

@@ -25,6 +25,7 @@ import org.consort.collectives.FailureMode;
 import org.consort.models.Names;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.ValueFuture;
 import org.consort.spi.model.StateMachineContext;
 
 /**
@@ -74,25 +75,29 @@ final class Participants implements CommunicatorState.Events {
     }
 
     CompletableFuture<Communicator> join(String name, int size, FailureMode mode) {
-        CompletableFuture<Communicator> joined = future();
+        CompletableFuture<Outcome<Communicator>> joined = future();
         execute(() -> {
             // A caller that has cancelled its join may be back before that is handled.
             Optional.ofNullable(byName.get(name)).ifPresent(Participant::closeIfCancelled);
             if (isStopped) {
-                joined.completeExceptionally(notAMember());
+                joined.complete(notAMember().outcome());
             } else if (byName.containsKey(name)) {
-                joined.completeExceptionally(new NotExecutedException(
+                joined.complete(new Outcome.NotExecuted<>(
                         Outcome.Reason.REFUSED,
                         "this node has joined communicator '" + name
                                 + "' already: close that first, or call recover()"));
+            } else if (!listen()) {
+                joined.complete(new Outcome.NotExecuted<>(
+                        Outcome.Reason.REFUSED,
+                        "the application has registered a receiver for the reserved subject '" + SUBJECT
+                                + "': close it"));
             } else {
                 Participant participant = new Participant(this, name, ++lastToken, mode);
                 byName.put(name, participant);
-                listen();
                 participant.join(size, joined);
             }
         });
-        return joined;
+        return ValueFuture.of(joined);
     }
 
     @Override
@@ -161,11 +166,17 @@ final class Participants implements CommunicatorState.Events {
         return context.group().subject(SUBJECT);
     }
 
-    private void listen() {
-        if (receiver.isEmpty()) {
-            // With direct.inline, the receiver runs on the group's thread.
-            receiver = Optional.of(messenger()
-                    .registerReceiver(message -> execute(() -> received(ByteReader.of(message.payload())))));
+    /** Returns false if the subject is taken. */
+    private boolean listen() {
+        try {
+            if (receiver.isEmpty()) {
+                // With direct.inline, the receiver runs on the group's thread.
+                receiver = Optional.of(messenger()
+                        .registerReceiver(message -> execute(() -> received(ByteReader.of(message.payload())))));
+            }
+            return true;
+        } catch (IllegalStateException e) {
+            return false;
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.consort.Outcome;
+import org.consort.Recipient;
 import org.consort.collectives.CollectiveError;
 import org.consort.collectives.Collectives;
 import org.consort.collectives.Communicator;
@@ -166,8 +167,7 @@ class CommunicatorTest {
         List<CompletableFuture<int[]>> ahead = IntStream.range(0, 1024)
                 .mapToObj(i -> members.get(0).broadcast(new int[] {i}, 0))
                 .toList();
-        assertInstanceOf(
-                Outcome.NotExecuted.class, Outcome.of(members.get(0).barrier()).join());
+
         for (int i = 0; i < 20; i++) {
             assertEquals(i, members.get(1).broadcast(new int[0], 0).join()[0]);
         }
@@ -181,8 +181,55 @@ class CommunicatorTest {
                         Outcome.of(ahead.get(1023)).join()));
     }
 
+    @Test
+    void too_many_outstanding_operations_revoke_the_communicator_instead_of_skipping_one() {
+        List<Communicator> members = start(2, FailureMode.ABORT);
+        IntStream.range(0, 1024)
+                .forEach(i -> assertFalse(members.get(0).barrier().isDone()));
+        assertSameRejection(
+                CollectiveError.REVOKED,
+                "outstanding",
+                List.of(Outcome.of(members.get(0).barrier()).join()));
+    }
+
+    @Test
+    void a_member_stays_new_until_an_operation_has_completed() {
+        List<Communicator> second = results(start(2, FailureMode.REBUILD), Communicator::recover);
+        assertEquals(Set.of(0, 1), second.get(0).newRanks());
+        results(second, Communicator::barrier);
+        assertEquals(Set.of(), results(second, Communicator::recover).get(0).newRanks());
+        assertEquals(1, second.get(0).completedOperations());
+    }
+
+    @Test
+    void a_spare_learns_that_the_job_has_ended() {
+        List<Communicator> members = start(1, FailureMode.REBUILD);
+        CompletableFuture<Communicator> spare = join("b", 1, FailureMode.REBUILD);
+        // The commands of a member stay in order.
+        consort.group("b")
+                .get(Collectives.class)
+                .join("other", 1, FailureMode.ABORT)
+                .join();
+        members.get(0).close();
+        assertTrue(Outcome.of(spare).join().isRejected(CollectiveError.ENDED));
+    }
+
+    @Test
+    void chunks_wait_while_the_application_fills_the_same_link() {
+        List<Communicator> members = start(2, FailureMode.ABORT);
+        var unused = consort.group("b").registerReceiver(message -> {});
+        CompletableFuture<byte[]> received = members.get(1).broadcast(new byte[0], 0);
+        CompletableFuture<byte[]> sent = members.get(0).broadcast(new byte[8 << 20], 0);
+        Recipient b = consort.group("a").to(consort.group("b").self());
+        for (int i = 0; i < 5; i++) {
+            var unusedOutcome = Outcome.of(b.send(ByteBuffer.allocate(9 << 20))).join();
+        }
+        assertArrayEquals(sent.join(), received.join());
+    }
+
     private List<Communicator> survivorsOfB(int size, FailureMode mode) {
         List<Communicator> members = new ArrayList<>(start(size, mode));
+        results(members, Communicator::barrier);
         members.remove(1);
         consort.kill("b");
         assertSameRejection(

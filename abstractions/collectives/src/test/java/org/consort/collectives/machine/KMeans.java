@@ -1,15 +1,17 @@
 package org.consort.collectives.machine;
 
+import static org.consort.collectives.CollectiveError.MEMBER_FAILED;
+import static org.consort.collectives.CollectiveError.REVOKED;
+import static org.consort.collectives.FailureMode.SHRINK;
+import static org.consort.collectives.Reduction.SUM;
+
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.Outcome;
-import org.consort.collectives.CollectiveError;
 import org.consort.collectives.Collectives;
 import org.consort.collectives.Communicator;
-import org.consort.collectives.FailureMode;
-import org.consort.collectives.Reduction;
 
 /**
  * The example of {@code docs/abstractions/collectives.md}: Lloyd's algorithm for points on a line. Every member can read all points, and works on its
@@ -28,21 +30,20 @@ final class KMeans {
     }
 
     long[] run(Group group, int members, Consumer<Integer> progress) {
-        Communicator world = group.get(Collectives.class)
-                .join("k-means", members, FailureMode.SHRINK)
-                .join();
-        for (int iteration = 0; iteration < ITERATIONS; ) {
-            long[] mine = sumsAndCounts(world.rank(), world.size());
-            Outcome<long[]> total =
-                    Outcome.of(world.allReduce(mine, Reduction.SUM)).join();
-            if (total.isRejected(CollectiveError.MEMBER_FAILED)) {
-                world = world.recover().join(); // every survivor repeats this iteration
-            } else {
-                moveCenters(total.orThrow());
-                progress.accept(++iteration);
+        Collectives collectives = group.get(Collectives.class);
+        try (Communicator first = collectives.join("k-means", members, SHRINK).join()) {
+            Communicator world = first;
+            for (int iteration = 0; iteration < ITERATIONS; ) {
+                long[] mine = sumsAndCounts(world.rank(), world.size());
+                var total = Outcome.of(world.allReduce(mine, SUM)).join();
+                if (total.isRejected(MEMBER_FAILED) || total.isRejected(REVOKED)) {
+                    world = world.recover().join(); // every survivor repeats this iteration
+                } else {
+                    moveCenters(total.orThrow());
+                    progress.accept(++iteration);
+                }
             }
         }
-        world.close();
         return centers;
     }
 
