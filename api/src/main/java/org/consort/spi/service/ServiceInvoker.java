@@ -27,7 +27,7 @@ public interface ServiceInvoker {
      *
      * @return a future that completes on the callback thread, with the result as a JSON value. It fails with an {@link IllegalArgumentException} if the
      *     arguments do not fit the method, with a {@link org.consort.service.ServiceInvocationException} if the method throws, or with a
-     *     {@link org.consort.ConsortException}. The future of a repeated call may never complete if no member knows the result any more, so use a timeout
+     *     {@link org.consort.ConsortException}. A repeated call waits 5 s for the first one's result, and then has an unknown outcome
      */
     CompletableFuture<Object> invoke(JsonCall call);
 

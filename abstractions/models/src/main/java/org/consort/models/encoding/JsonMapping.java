@@ -104,7 +104,8 @@ public final class JsonMapping {
         try {
             return scalar(json, boxed).orElseThrow(() -> new IllegalArgumentException("it is " + kind(json)));
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-            throw new IllegalArgumentException(where + " must be a " + type.getTypeName() + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    where + " must be of type " + type.getTypeName() + ": " + e.getMessage(), e);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.consort.spi.ByteReader;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last calls of a service that had an ID, so that a repetition is not executed again. The IDs are replicated state. The results are local: a member
- * knows those that its algorithm has passed to it, and learns others from the log when a call is repeated. Group's thread.
+ * knows those that its algorithm has passed to it, gets those of its sponsor, and learns others from the log when a call is repeated. Group's thread.
  */
 final class CallIds {
 
@@ -102,6 +103,13 @@ final class CallIds {
             resultBytes -= requireNonNull(oldest.result).length;
             oldest.result = null;
         }
+    }
+
+    /** The results that this member knows, by the index of their call. The arrays are never modified. */
+    Map<Long, byte[]> results() {
+        Map<Long, byte[]> results = new TreeMap<>();
+        withResult.forEach(call -> results.put(call.index, requireNonNull(call.result)));
+        return results;
     }
 
     void giveUp(Call call) {

@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import org.consort.service.Replicated;
+import org.consort.spi.replication.ServiceCall;
 
 /** Limits that must be the same at every member. */
 final class Limits {
@@ -43,6 +44,9 @@ final class Limits {
 
     /** Maximum size of a replication algorithm's state. */
     static final int REPLICATION_BYTES = 64 << 20;
+
+    /** Maximum size of an encoded result. */
+    static final int RESULT_BYTES = 2 * ServiceCall.MAX_RESULT_BYTES;
 
     private Limits() {}
 }

@@ -125,6 +125,9 @@ final class ReplicatedService implements ReplicationContext {
         if (result != null) {
             machine.answer(caller, result);
         } else {
+            if (first.waiting.isEmpty()) {
+                machine.limitWait(first);
+            }
             ids.await(first, caller);
             publish(first.index, new byte[0]);
         }

@@ -2,6 +2,7 @@ package org.consort.services.machine;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.models.ByteStreamReader;
@@ -44,6 +45,10 @@ record SavedServices(List<ReplicatedService> services) {
         service.ids().read(replicated);
         service.replication().restore(replicated);
         replicated.atEnd();
+        for (int left = in.count(CallIds.LIMIT); left > 0; left--) {
+            long index = in.fields(Long.BYTES).getLong();
+            service.learn(index, ByteBuffer.wrap(in.getBytes(Limits.RESULT_BYTES)), false);
+        }
         if (in.fields(1).getFlag()) {
             byte[] checkpoint = in.getBytes(Limits.STATE_BYTES);
             service.state().begin(checkpoint, operations(in));

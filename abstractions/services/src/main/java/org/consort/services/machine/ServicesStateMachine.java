@@ -48,6 +48,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long SAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long LOOK = 1;
     private static final long SAY = 2;
     private static final long WATCH = 3;
@@ -134,8 +135,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             case EntryCodec.CALL_ONCE -> call(entry, in.getText(Limits.NAME_BYTES), in);
             case EntryCodec.RESULT -> {
                 service(in.getText(Limits.NAME_BYTES))
-                        .ifPresent(service ->
-                                service.published(in.getLong(), in.getRest(2 * ServiceCall.MAX_RESULT_BYTES)));
+                        .ifPresent(service -> service.published(in.getLong(), in.getRest(Limits.RESULT_BYTES)));
                 yield NOTHING;
             }
             case EntryCodec.REPLICATE -> replicate(entry, ReplicaRequest.read(in));
@@ -219,7 +219,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                     token,
                     new EntryCodec.Refusal(
                             Outcome.Reason.NO_SUCH_TARGET,
-                            "no member of the group has ever had a service '" + service + "'"));
+                            service.startsWith(ServiceSpec.ENDPOINT_PREFIX)
+                                    ? "service '" + service + "' was withdrawn, or its node has left the group"
+                                    : "no member of the group has ever had a service '" + service + "'"));
         }
         ServiceCall call =
                 new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.getRest(ServiceCall.MAX_REQUEST_BYTES)));
@@ -232,7 +234,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                     token,
                     new EntryCodec.Refusal(
                             Outcome.Reason.REFUSED,
-                            "the ID '" + id + "' belongs to another call: use a new ID for each call"));
+                            "the ID '" + id
+                                    + "' belongs to a call with another method or other arguments: repeat a call exactly as it was, and use a new ID only for a new call"));
         } else if (first.isPresent()) {
             if (entry.isLocal()) {
                 registry.callers().take(token).ifPresent(caller -> replicatedService.repeat(first.get(), caller));
@@ -363,6 +366,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     @Override
     public void alarm(long token) {
         enter();
+        if (token < 0) {
+            services.values().forEach(service -> service.ids().byIndex(-token).ifPresent(service.ids()::giveUp));
+            return;
+        }
         if (token == WATCH) {
             checkRunningCalls();
             return;
@@ -465,11 +472,17 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
     }
 
+    /** Limits the wait for the result of a repeated call, which no member may have any more. The timer's token is the negated index. */
+    void limitWait(CallIds.Call call) {
+        context().callAfter(REPEAT_NANOS, -call.index);
+    }
+
     /** Ends a repeated call. */
     void resultUnknown(PendingCall caller) {
         tell(
                 caller,
-                new OutcomeUnknownException("a call with this ID was made before, but its result is not known here"));
+                new OutcomeUnknownException(
+                        "a call with this ID was accepted before. It is still running, or its result is no longer kept. Do not repeat it with a new ID"));
     }
 
     void lost(long call, String why) {

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.consort.models.ByteStreamWriter;
 import org.consort.models.SnapshotFormat;
 import org.consort.spi.ByteWriter;
@@ -19,13 +20,23 @@ record StateSnapshot(List<Part> parts) implements Snapshot {
     static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535632);
 
     /** One service. */
-    record Part(byte[] replicated, boolean current, byte[] checkpoint, List<ServiceOperation> operations) {}
+    record Part(
+            byte[] replicated,
+            boolean current,
+            byte[] checkpoint,
+            List<ServiceOperation> operations,
+            Map<Long, byte[]> results) {}
 
     static StateSnapshot of(Collection<ReplicatedService> services) {
         List<Part> parts = new ArrayList<>();
         for (ReplicatedService service : services) {
             ServiceState state = service.state();
-            parts.add(new Part(replicated(service), state.isCurrent(), state.checkpoint(), state.operations()));
+            parts.add(new Part(
+                    replicated(service),
+                    state.isCurrent(),
+                    state.checkpoint(),
+                    state.operations(),
+                    service.ids().results()));
         }
         return new StateSnapshot(parts);
     }
@@ -56,6 +67,11 @@ record StateSnapshot(List<Part> parts) implements Snapshot {
 
     private static void write(ByteStreamWriter out, Part part) throws IOException {
         out.putBytes(part.replicated());
+        out.fields().putInt(part.results().size());
+        for (Map.Entry<Long, byte[]> result : part.results().entrySet()) {
+            out.fields().putLong(result.getKey());
+            out.putBytes(result.getValue());
+        }
         out.fields().putFlag(part.current());
         if (part.current()) {
             out.putBytes(part.checkpoint());

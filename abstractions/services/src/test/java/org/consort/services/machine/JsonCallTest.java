@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.consort.NotExecutedException;
+import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
 import org.consort.service.ServiceInvocationException;
 import org.consort.spi.service.JsonCall;
@@ -149,9 +150,9 @@ class JsonCallTest {
         Class<IllegalArgumentException> invalid = IllegalArgumentException.class;
         assertFails(
                 invalid,
-                ".parts[0].count must be a int",
+                ".parts[0].count must be of type int",
                 () -> call("echo", Map.of("count", number("1"), "parts", List.of(Map.of()))));
-        assertFails(invalid, ".count must be a int", () -> call("echo", Map.of("count", number("1.5"))));
+        assertFails(invalid, ".count must be of type int", () -> call("echo", Map.of("count", number("1.5"))));
         assertFails(invalid, ".cuont is unknown", () -> call("echo", Map.of("cuont", number("1"))));
         assertFails(invalid, "only [LARGE, SMALL]", () -> call("echo", Map.of("count", number("1"), "size", "huge")));
         assertFails(invalid, "digits", () -> call("sum", number("1e999999999"), number("1")));
@@ -208,7 +209,8 @@ class JsonCallTest {
         cluster.join();
 
         assertEquals(number("2"), cluster.settled(start(2, "second", "add", "y")), "at a member that has joined since");
-        assertFails(NotExecutedException.class, "another call", () -> cluster.settled(start(1, "second", "add", "z")));
+        assertFails(
+                NotExecutedException.class, "another method", () -> cluster.settled(start(1, "second", "add", "z")));
         assertEquals(List.of("x", "y"), objects.get(1).texts);
     }
 
@@ -239,6 +241,28 @@ class JsonCallTest {
         cluster.settle();
         assertEquals(number("1"), cluster.settled(start(2, "once", "add", "x")));
         assertEquals(List.of(), after.texts);
+    }
+
+    @Test
+    void a_result_outlives_the_members_that_have_seen_the_call() {
+        replicateNotes("hot-standby");
+        assertEquals(number("1"), cluster.settled(start(0, "old", "add", "x")));
+        for (int i = 0; i < 3; i++) {
+            cluster.join();
+            cluster.crash(0);
+        }
+        assertEquals(number("1"), cluster.settled(start(0, "old", "add", "x")));
+    }
+
+    @Test
+    void a_repeated_call_ends_if_its_result_is_no_longer_kept() {
+        replicateNotes("active");
+        cluster.settled(start(0, "large", "add", "x".repeat(1_000_000)));
+        IntStream.range(0, 18).forEach(i -> cluster.settled(start(0, "all" + i, "all")));
+        CompletableFuture<Object> repeated = start(0, "all0", "all");
+        cluster.settle();
+        cluster.tick(1);
+        assertFails(OutcomeUnknownException.class, "no longer kept", () -> cluster.settled(repeated));
     }
 
     @Test
