@@ -26,6 +26,7 @@ class LogCodesTest {
         List<String> bare = new ArrayList<>();
         for (Module module : Repository.modules(module -> module.path().equals(Module.HOST)
                 || module.path().equals(Module.OBJECTS)
+                || module.path().equals("abstractions/services")
                 || module.path().startsWith("transports/"))) {
             for (Path file : module.mainSources()) {
                 Matcher line = SAID.matcher(Repository.text(file));

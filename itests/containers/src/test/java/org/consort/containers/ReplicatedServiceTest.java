@@ -200,11 +200,13 @@ class ReplicatedServiceTest {
         assertTrue(late.getMessage().contains("50 ms"), late::toString);
         gate.release();
         registrations.get(0).unregister();
-        // An intent that Consort lacks ends the export, and does not keep the provider from starting again.
-        registrations
-                .get(1)
-                .setProperties(FrameworkUtil.asDictionary(
-                        Map.of("service.exported.interfaces", "*", "service.exported.intents", "osgi.confidential")));
+        anUnknownIntentEndsOnlyItsOwnExport(registrations.get(1));
+    }
+
+    private void anUnknownIntentEndsOnlyItsOwnExport(ServiceRegistration<?> registration) throws Exception {
+        EmbeddedContainer caller = containers.get(1);
+        registration.setProperties(FrameworkUtil.asDictionary(
+                Map.of("service.exported.interfaces", "*", "service.exported.intents", "osgi.confidential")));
         caller.awaitNoService(IntToLongFunction.class.getName());
         replace(containers.get(0), "consort-services", Jars.of("consort-services"));
         containers
