@@ -127,6 +127,8 @@ enum NotesFlaw {
         out.putInt(services);
         for (int i = 0; i < services; i++) {
             out.putBytes(in.getBytes(snapshot.length));
+            in.check(in.getInt() == 0, "results of calls with an ID, which this workload does not make");
+            out.putInt(0);
             boolean current = in.getFlag();
             out.putFlag(current);
             if (current) {
