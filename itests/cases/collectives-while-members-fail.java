@@ -1,5 +1,5 @@
-// Four machines sum up small and large arrays, with a fifth as a spare. Random ones are killed, paused and cut off.
-// At least 1,000 operations succeed with the right sums, and every operation ends the same way at all members.
+// Four machines perform collective operations, with a fifth as a spare, and all send direct messages. Random ones are killed, paused and cut off.
+// At least 1,000 operations succeed with the right results, each ends the same way at all members, and no message hangs.
 import java.nio.file.*;
 import java.util.*;
 
@@ -30,6 +30,12 @@ class CollectivesWhileMembersFail {
                 fault(i, faults % 3 == 1, false);
                 NODE[i % MACHINES + 1].in(MACHINES, 60);
             }
+            for (int k = 1; k <= MACHINES; k++) {
+                String talked = NODE[k].ask("talked");
+                if (!talked.equals("[]")) {
+                    Kit.end(false, "direct messages of " + NODE[k].name + " with seed " + seed + ": " + talked);
+                }
+            }
             long goal = count(outcomes(), "value=true") + 50;
             if (!Kit.until(60_000, () -> count(outcomes(), "value=true") > goal)) {
                 Kit.end(false, "no progress after fault " + faults + " with seed " + seed);
@@ -46,6 +52,7 @@ class CollectivesWhileMembersFail {
             Kit.end(false, "a node does not join: " + NODE[i].ask("state"));
         }
         NODE[i].ask("compute 4");
+        NODE[i].ask("talk");
     }
 
     static void fault(int i, boolean isPause, boolean begins) throws Exception {

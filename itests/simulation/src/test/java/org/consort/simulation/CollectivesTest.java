@@ -57,7 +57,7 @@ class CollectivesTest {
     }
 
     /** The faults are far enough apart that a majority remains. */
-    private static Schedule schedule(long seed) {
+    static Schedule schedule(long seed) {
         SeededRandom random = new SeededRandom(seed * 17);
         List<Schedule.Timed> faults = new ArrayList<>();
         for (long at = random.between(0, 400); at < MILLIS; at += random.between(350, 700)) {
