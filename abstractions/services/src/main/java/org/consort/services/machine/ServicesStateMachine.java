@@ -214,14 +214,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         String encoding = in.getText(Limits.NAME_BYTES);
         ReplicatedService replicatedService = services.get(service);
         if (replicatedService == null) {
-            return refused(
-                    entry,
-                    token,
-                    new EntryCodec.Refusal(
-                            Outcome.Reason.NO_SUCH_TARGET,
-                            service.startsWith(ServiceSpec.ENDPOINT_PREFIX)
-                                    ? "service '" + service + "' was withdrawn, or its node has left the group"
-                                    : "no member of the group has ever had a service '" + service + "'"));
+            return refused(entry, token, noSuchService(service));
         }
         ServiceCall call =
                 new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.getRest(ServiceCall.MAX_REQUEST_BYTES)));
@@ -252,6 +245,14 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             registry.callers().take(token).ifPresent(caller -> awaiting.put(index, caller));
         }
         return NOTHING;
+    }
+
+    private static EntryCodec.Refusal noSuchService(String service) {
+        return new EntryCodec.Refusal(
+                Outcome.Reason.NO_SUCH_TARGET,
+                service.startsWith(ServiceSpec.ENDPOINT_PREFIX)
+                        ? "service '" + service + "' was withdrawn, or its node has left the group"
+                        : "no member of the group has ever had a service '" + service + "'");
     }
 
     /** Submits a call. If no object serves, but one of this node is about to, the call waits for that. Any thread. */
