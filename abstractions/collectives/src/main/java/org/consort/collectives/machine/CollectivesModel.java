@@ -15,13 +15,12 @@ import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
-import org.jspecify.annotations.Nullable;
 
 /** The model of one group. It is also the API object, and passes each call to the state machine of the current incarnation. */
 final class CollectivesModel implements Model, Collectives {
 
     private final Group group;
-    private volatile @Nullable CollectivesStateMachine serving;
+    private final LocalRegistry registry = new LocalRegistry();
 
     CollectivesModel(Group group) {
         this.group = group;
@@ -34,7 +33,7 @@ final class CollectivesModel implements Model, Collectives {
 
     @Override
     public StateMachine machine(StateMachineContext context) {
-        return new CollectivesStateMachine(context, machine -> serving = machine);
+        return new CollectivesStateMachine(context, registry);
     }
 
     @Override
@@ -53,7 +52,7 @@ final class CollectivesModel implements Model, Collectives {
     }
 
     private <T> CompletableFuture<T> ask(Function<CollectivesStateMachine, CompletableFuture<T>> request) {
-        CollectivesStateMachine machine = serving;
+        CollectivesStateMachine machine = registry.serving().orElse(null);
         if (machine == null) {
             return ValueFuture.failed(Model.notJoined(group));
         } else if (group.state() == Group.State.JOINING

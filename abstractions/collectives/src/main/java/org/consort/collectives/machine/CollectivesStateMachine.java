@@ -9,12 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.RejectedException;
 import org.consort.View;
 import org.consort.collectives.CollectiveError;
-import org.consort.models.ModelCounters;
 import org.consort.models.ModelStateMachine;
 import org.consort.models.Names;
 import org.consort.models.SnapshotFormat;
@@ -31,14 +29,14 @@ final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, Co
     private static final int COMMUNICATOR_LIMIT = 1024;
     private static final SnapshotFormat FORMAT = new SnapshotFormat(CollectivesFactory.NAME, 0x434f4c31);
 
-    private final Consumer<CollectivesStateMachine> serve;
+    private final LocalRegistry registry;
     private final Participants participants;
     private TreeMap<String, CommunicatorState> communicators = new TreeMap<>();
     private @Nullable View view;
 
-    CollectivesStateMachine(StateMachineContext context, Consumer<CollectivesStateMachine> serve) {
-        super(context, new ModelCounters());
-        this.serve = serve;
+    CollectivesStateMachine(StateMachineContext context, LocalRegistry registry) {
+        super(context, registry.counters());
+        this.registry = registry;
         this.participants = new Participants(context, self());
     }
 
@@ -65,7 +63,7 @@ final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, Co
         // After a bundle update, the participants of the old version are gone.
         communicators.forEach(
                 (name, state) -> state.tokenOf(self()).ifPresent(token -> participants.leaveOrphan(name, token)));
-        serve.accept(this);
+        registry.serve(this);
     }
 
     @Override
