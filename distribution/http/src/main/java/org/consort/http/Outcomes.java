@@ -28,12 +28,18 @@ final class Outcomes {
     static <T> Outcome.Done<T> done(Outcome<T> reply) {
         if (reply instanceof Outcome.Done<T> done) {
             return done;
-        } else if (reply instanceof Outcome.Rejected<T> no) {
-            throw Refusals.refused(no.errorCode().name(), no.detail());
-        } else if (reply instanceof Outcome.NotExecuted<T> no) {
-            throw Refusals.rejected(no.reason(), no.detail());
         }
-        throw Refusals.unknown(((Outcome.Unknown<T>) reply).detail());
+        throw problem((Outcome.Failure<T>) reply);
+    }
+
+    /** The response to a request that has failed. */
+    static Problem problem(Outcome.Failure<?> failure) {
+        if (failure instanceof Outcome.Rejected<?> no) {
+            return Refusals.refused(no.errorCode().name(), no.detail());
+        } else if (failure instanceof Outcome.NotExecuted<?> no) {
+            return Refusals.rejected(no.reason(), no.detail());
+        }
+        return Refusals.unknown(failure.detail());
     }
 
     /** Returns a result that a model has at once. Such a method throws its failures. */

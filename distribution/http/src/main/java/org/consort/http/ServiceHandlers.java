@@ -12,8 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
-import org.consort.NotExecutedException;
-import org.consort.OutcomeUnknownException;
+import org.consort.ConsortException;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInvocationException;
 import org.consort.service.Services;
@@ -114,10 +113,8 @@ final class ServiceHandlers {
                             "service-exception",
                             "the method was executed, and threw " + thrown.getMessage())
                     .with("exception", thrown.type());
-        } else if (cause instanceof NotExecutedException no) {
-            return Refusals.rejected(no.reason(), no.detail());
-        } else if (cause instanceof OutcomeUnknownException unknown) {
-            return Refusals.unknown(unknown.detail());
+        } else if (cause instanceof ConsortException failed) {
+            return Outcomes.problem(failed.outcome());
         }
         return cause instanceof IllegalArgumentException
                 ? Problem.bad("wrong-value", String.valueOf(cause.getMessage()))
