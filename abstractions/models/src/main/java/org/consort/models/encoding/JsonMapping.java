@@ -95,7 +95,7 @@ public final class JsonMapping {
             return sequence(list, type, where);
         } else if (boxed == Map.class && (hasTextKeys(type) ? json instanceof Map : json instanceof List)) {
             return map(json, type, where);
-        } else if (Struct.isStruct(boxed) && json instanceof Map<?, ?> object) {
+        } else if (json instanceof Map<?, ?> object && Struct.isStruct(boxed)) {
             Struct struct = new Struct(type);
             Map<String, Type> parts = new LinkedHashMap<>();
             struct.parts().forEach(part -> parts.put(part.name(), part.type()));
