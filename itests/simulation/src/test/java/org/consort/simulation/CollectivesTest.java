@@ -14,6 +14,7 @@ import org.consort.collectives.FailureMode;
 import org.consort.collectives.machine.CollectivesFactory;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
+import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
@@ -44,16 +45,20 @@ class CollectivesTest {
     }
 
     private static int pass(FailureMode mode, long seed) {
-        List<ProtocolFactory> protocols = seed % 2 == 0
-                ? List.of(new RingFactory(), new QuorumFactory())
-                : List.of(new QuorumFactory(), new RingFactory());
-        ClusterSim.Plan plan = new ClusterSim.Plan(
-                        protocols, List.of(new CollectivesFactory()), Map.of(), Optional.of(left -> true))
-                .with(Map.of("direct.inline", String.valueOf(seed % 3 == 0)));
+        ClusterSim.Plan plan =
+                plan(seed, new CollectivesFactory()).with(Map.of("direct.inline", String.valueOf(seed % 3 == 0)));
         CollectivesWorkload workload = new CollectivesWorkload(mode);
         ClusterSim.runOnce(plan, schedule(seed), Trace.none(), workload).orThrow("CollectivesTest, seed " + seed);
         assertEquals(Optional.empty(), workload.violation(), "seed " + seed);
         return workload.failed();
+    }
+
+    /** The seed selects the protocol with which the group starts. */
+    static ClusterSim.Plan plan(long seed, ModelFactory model) {
+        List<ProtocolFactory> protocols = seed % 2 == 0
+                ? List.of(new RingFactory(), new QuorumFactory())
+                : List.of(new QuorumFactory(), new RingFactory());
+        return new ClusterSim.Plan(protocols, List.of(model), Map.of(), Optional.of(left -> true));
     }
 
     /** The faults are far enough apart that a majority remains. */

@@ -11,17 +11,13 @@ import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.consort.quorum.QuorumFactory;
-import org.consort.ring.RingFactory;
 import org.consort.service.Replicated;
 import org.consort.service.Services;
 import org.consort.services.machine.ServicesFactory;
-import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.service.JsonCall;
 import org.consort.spi.service.ServiceInvoker;
 import org.consort.testkit.sim.Application;
@@ -118,11 +114,7 @@ class RepeatedCallsTest {
         System.out.println("repeated calls: fresh seed " + fresh);
         LongStream.concat(LongStream.rangeClosed(1, Long.getLong("consort.repeats", 2)), LongStream.of(fresh))
                 .forEach(seed -> {
-                    List<ProtocolFactory> protocols = seed % 2 == 0
-                            ? List.of(new RingFactory(), new QuorumFactory())
-                            : List.of(new QuorumFactory(), new RingFactory());
-                    ClusterSim.Plan plan = new ClusterSim.Plan(
-                            protocols, List.of(new ServicesFactory()), Map.of(), Optional.of(left -> true));
+                    ClusterSim.Plan plan = CollectivesTest.plan(seed, new ServicesFactory());
                     Clients clients = new Clients(seed, algorithm);
                     ClusterSim.runOnce(plan, CollectivesTest.schedule(seed), Trace.none(), clients)
                             .orThrow("RepeatedCallsTest, seed " + seed);
