@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.feature.Features;
 
@@ -21,13 +22,14 @@ final class ContainerHealth {
     private static final long HOPELESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final GroupTracker groups;
-    private final Problems problems;
+    private final Supplier<List<Problems.Problem>> problems;
     private final BooleanSupplier deploys;
     private List<Group> seen = List.of();
     private List<Problems.Problem> wrong = List.of();
+    private boolean isGood;
 
     /** If the container {@code deploys} features, it is healthy only when it runs those of its groups. */
-    ContainerHealth(GroupTracker groups, Problems problems, BooleanSupplier deploys) {
+    ContainerHealth(GroupTracker groups, Supplier<List<Problems.Problem>> problems, BooleanSupplier deploys) {
         this.deploys = deploys;
         this.groups = groups;
         this.problems = problems;
@@ -57,8 +59,9 @@ final class ContainerHealth {
         return this;
     }
 
+    /** The result of the last check. */
     boolean isGood() {
-        return wrong.isEmpty() && !seen.isEmpty() && seen.stream().allMatch(ContainerHealth::isWell);
+        return isGood;
     }
 
     /** A group that works may still have a warning, for example that its disk fails. */
@@ -92,18 +95,25 @@ final class ContainerHealth {
 
     private void look() {
         seen = groups.all();
-        List<Problems.Problem> found = new ArrayList<>(problems.found());
+        List<Problems.Problem> found = new ArrayList<>(problems.get());
         if (seen.isEmpty() && found.isEmpty()) {
             found.add(new Problems.Problem(
                     "not in any group yet; groups are configured in etc/org.consort.group-NAME.cfg", false));
         }
+        // The state is read once. A group that becomes active later has not had its features checked.
+        List<Group> active = seen.stream()
+                .filter(group -> group.state() == Group.State.ACTIVE)
+                .toList();
         // Never lasting: the node tries again, and a feature may need a while to start.
-        seen.forEach(group -> featureProblem(group).ifPresent(text -> found.add(new Problems.Problem(text, false))));
+        active.forEach(group -> featureProblem(group).ifPresent(text -> found.add(new Problems.Problem(text, false))));
         wrong = List.copyOf(found);
+        isGood = wrong.isEmpty()
+                && active.size() == seen.size()
+                && active.stream().allMatch(ContainerHealth::isWell);
     }
 
     private Optional<String> featureProblem(Group group) {
-        if (!deploys.getAsBoolean() || group.state() != Group.State.ACTIVE) {
+        if (!deploys.getAsBoolean()) {
             return Optional.empty();
         }
         try {

@@ -139,7 +139,7 @@ public final class GroupCommands {
     public void status(CommandSession session, Object[] given) throws InterruptedException {
         Arguments arguments = new Arguments(STATUS_USAGE, given);
         arguments.words(0);
-        ContainerHealth health = new ContainerHealth(groups, problems, () -> featureReader != null)
+        ContainerHealth health = new ContainerHealth(groups, problems::found, () -> featureReader != null)
                 .await(arguments.number("--wait", 0), session.getConsole());
         health.print(session.getConsole(), arguments.has("--json"));
         if (!health.isGood()) {

@@ -1,0 +1,43 @@
+package org.consort.shell;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.Group;
+import org.consort.feature.Features;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A group becomes active at any moment of a check. */
+class ContainerHealthTest {
+
+    @ParameterizedTest
+    @CsvSource({"0, , true", "0, starting, false", "1, starting, false", "2, starting, false"})
+    void a_node_is_healthy_only_with_its_features(int readsWhileJoining, String whyNotReady, boolean healthy)
+            throws InterruptedException {
+        AtomicInteger reads = new AtomicInteger();
+        Features features = proxy(Features.class, (self, method, arguments) -> Optional.ofNullable(whyNotReady));
+        GroupTracker groups = new GroupTracker();
+        groups.add(proxy(Group.class, (self, method, arguments) -> switch (method.getName()) {
+            case "state" -> reads.incrementAndGet() > readsWhileJoining ? Group.State.ACTIVE : Group.State.JOINING;
+            case "get" -> features;
+            default -> "";
+        }));
+
+        ContainerHealth health = new ContainerHealth(groups, List::of, () -> true)
+                .await(0, new PrintStream(OutputStream.nullOutputStream()));
+
+        assertEquals(healthy, health.isGood());
+        assertEquals(healthy, health.isGood(), "the verdict has changed without another check");
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}
