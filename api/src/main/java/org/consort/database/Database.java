@@ -120,6 +120,41 @@ public interface Database {
     /** The locks that are held or waited for, as this member knows them, the oldest request first. */
     CompletableFuture<List<LockInfo>> locks();
 
+    // Leases
+
+    /**
+     * Creates a lease: a time to live that many rows of a table can share. When the lease expires or is revoked, one log entry deletes all
+     * its rows, even locked ones. A lease belongs to no member, so any member can renew it. It never expires early, but may expire a few
+     * tenths of a second late. See {@link Transaction.Builder#putWithLease}.
+     *
+     * @return the lease's ID, which is not 0
+     * @throws IllegalArgumentException if the time is not from 1 ms to {@link LockRequest#MAX_DURATION}
+     */
+    default CompletableFuture<Long> grantLease(String table, Duration timeToLive) {
+        return grantLease(table, 0, timeToLive);
+    }
+
+    /**
+     * Creates a lease with an ID that the caller chooses. Rejected with {@link DatabaseError#LEASE_EXISTS} if the ID is in use.
+     *
+     * @param id any number; 0 lets the database choose
+     * @return the lease's ID
+     * @throws IllegalArgumentException if the time is not from 1 ms to {@link LockRequest#MAX_DURATION}
+     */
+    CompletableFuture<Long> grantLease(String table, long id, Duration timeToLive);
+
+    /** Restarts the time of a lease, and returns its time to live. Rejected with {@link DatabaseError#NO_SUCH_LEASE} if it has ended. */
+    CompletableFuture<Duration> renewLease(String table, long id);
+
+    /** Ends a lease, and deletes its rows. Rejected with {@link DatabaseError#NO_SUCH_LEASE} if it has already ended. */
+    CompletableFuture<Long> revokeLease(String table, long id);
+
+    /** Reads a lease linearizably. Returns empty if it has ended. */
+    CompletableFuture<Optional<LeaseInfo>> lease(String table, long id);
+
+    /** Reads the IDs of a table's leases linearizably, in ascending order. */
+    CompletableFuture<List<Long>> leases(String table);
+
     // Reads
 
     /**
@@ -175,6 +210,12 @@ public interface Database {
      * @throws IllegalArgumentException if the name of the table is invalid
      */
     Registration watch(Watch watch, WatchListener listener);
+
+    /**
+     * Waits until the watches of this node have caught up with its replica. Returns a revision that is at least the {@link #revision} at
+     * the time of the call. All listeners that were registered before the call have then been notified of everything up to that revision.
+     */
+    CompletableFuture<Long> watchProgress();
 
     /** The model's statistics, sorted by name. */
     Map<String, String> statistics();

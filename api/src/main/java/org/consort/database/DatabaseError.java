@@ -22,10 +22,16 @@ public enum DatabaseError implements org.consort.ErrorCode {
     QUOTA,
     /** The revision is older than the oldest one that is kept. */
     COMPACTED,
-    /** A fixed limit is reached: the number of tables, of locks, or of rows in one request. */
+    /** A fixed limit is reached: the number of tables, of locks, of leases, or of rows in one request. */
     LIMIT,
     /** The body of the transaction threw. */
     BODY_FAILED,
     /** The entry is malformed: it came from another version of Consort, or from an attacker. */
-    MALFORMED
+    MALFORMED,
+    /** The table has no lease with this ID. It may have expired, or have been revoked. */
+    NO_SUCH_LEASE,
+    /** The table already has a lease with this ID. */
+    LEASE_EXISTS,
+    /** The revision is greater than that of the database. */
+    FUTURE_REVISION
 }

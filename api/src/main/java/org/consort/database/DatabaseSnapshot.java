@@ -31,6 +31,14 @@ public interface DatabaseSnapshot extends AutoCloseable {
      */
     List<Row> scan(String table, KeyRange range, int limit);
 
+    /**
+     * Counts the rows of a range. This takes time in proportion to the size of the range.
+     *
+     * @throws RejectedException if there is no such table
+     * @throws IllegalStateException if the snapshot is closed
+     */
+    long count(String table, KeyRange range);
+
     /** Releases the versions that this snapshot retains. */
     @Override
     void close();

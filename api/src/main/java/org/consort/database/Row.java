@@ -9,12 +9,20 @@ import java.nio.charset.StandardCharsets;
  * @param key its key
  * @param value its value; read-only
  * @param revision the revision of the write that set this value
+ * @param createRevision the revision of the write that created the row
+ * @param version 1 when the row is created, and one more with each revision that writes it
+ * @param lease the ID of its {@linkplain Database#grantLease(String, java.time.Duration) lease}; 0 if it has none
  */
-public record Row(Key key, ByteBuffer value, long revision) {
+public record Row(Key key, ByteBuffer value, long revision, long createRevision, long version, long lease) {
 
     /** Takes a read-only view of the value. */
     public Row {
         value = value.asReadOnlyBuffer();
+    }
+
+    /** Creates the first version of a row without a lease. */
+    public Row(Key key, ByteBuffer value, long revision) {
+        this(key, value, revision, revision, 1, 0);
     }
 
     /** The value; each call returns a new view. */

@@ -8,8 +8,9 @@ import java.util.Optional;
  * @param key the row's key
  * @param kind the kind of change
  * @param row the new row; empty if the row was deleted or has expired
+ * @param previous the row before the change; empty if it was created
  */
-public record RowEvent(Key key, Kind kind, Optional<Row> row) {
+public record RowEvent(Key key, Kind kind, Optional<Row> row, Optional<Row> previous) {
 
     /** The kind of change. */
     public enum Kind {
@@ -17,7 +18,7 @@ public record RowEvent(Key key, Kind kind, Optional<Row> row) {
         PUT,
         /** It was deleted. */
         DELETED,
-        /** Its time to live has expired. */
+        /** Its time to live or its lease has expired. */
         EXPIRED
     }
 }

@@ -6,11 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A transaction whose reads and writes are known before it begins. It is one log entry, and every member executes it completely or not at
- * all. Its steps run in order, and each sees what the previous steps have written. If the condition of a step does not hold, the whole
- * transaction is refused. Immutable.
+ * all. Its steps run in order, and each sees what the previous steps have written. If the condition of an {@code if} step does not hold,
+ * the whole transaction is refused. A {@linkplain Builder#branch branch} selects other steps instead. Immutable.
  *
  * @param steps the steps, 1 to {@value #MAX_STEPS}
  * @param lock the lock under which it writes; without one, it can write only keys that are not locked
@@ -18,14 +19,17 @@ import java.util.Optional;
  */
 public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock, boolean unlocks) {
 
-    /** Maximum number of steps. */
+    /** Maximum number of steps, including those in branches, and their conditions. */
     public static final int MAX_STEPS = 4096;
 
-    /** Maximum number of rows that one step deletes. */
-    public static final int MAX_RANGE_ROWS = 4096;
+    /** Maximum nesting of branches. */
+    public static final int MAX_DEPTH = 64;
+
+    /** Maximum number of rows in all ranges that a transaction deletes, scans or compares. */
+    public static final int MAX_RANGE_ROWS = 1 << 18;
 
     /** Maximum size of a value, in bytes. */
-    public static final int MAX_VALUE_BYTES = 1 << 20;
+    public static final int MAX_VALUE_BYTES = 3 << 19;
 
     /** Maximum size of all keys and values, in bytes. */
     public static final int MAX_BYTES = 4 << 20;
@@ -37,17 +41,18 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
      */
     public Transaction {
         steps = List.copyOf(steps);
-        if (steps.isEmpty() || steps.size() > MAX_STEPS) {
+        Size size = new Size();
+        size.add(steps, 0);
+        if (steps.isEmpty() || size.steps > MAX_STEPS) {
             throw new IllegalArgumentException(
-                    "a transaction must have 1 to " + MAX_STEPS + " steps, not " + steps.size());
+                    "a transaction must have 1 to " + MAX_STEPS + " steps, not " + size.steps);
         }
         if (unlocks && lock.isEmpty()) {
             throw new IllegalArgumentException("a transaction without a lock has none to release");
         }
-        long bytes = steps.stream().mapToLong(Transaction::bytesOf).sum();
-        if (bytes > MAX_BYTES) {
-            throw new IllegalArgumentException("a transaction of " + bytes + " bytes exceeds the limit of " + MAX_BYTES
-                    + ": split it into several transactions under one lock");
+        if (size.bytes > MAX_BYTES) {
+            throw new IllegalArgumentException("a transaction of " + size.bytes + " bytes exceeds the limit of "
+                    + MAX_BYTES + ": split it into several transactions under one lock");
         }
     }
 
@@ -56,13 +61,52 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         return new Builder();
     }
 
-    private static long bytesOf(TransactionStep step) {
-        if (step instanceof TransactionStep.Put put) {
-            return (long) put.key().length() + put.value().remaining();
+    static ByteBuffer checked(byte[] value) {
+        if (value.length > MAX_VALUE_BYTES) {
+            throw new IllegalArgumentException("a value of " + value.length + " bytes exceeds the limit of "
+                    + MAX_VALUE_BYTES + ": split it into several rows and write them in one transaction");
         }
-        return step instanceof TransactionStep.IfValue value
-                ? (long) value.key().length() + value.value().remaining()
-                : Key.LIMIT / 16;
+        return ByteBuffer.wrap(value.clone()).asReadOnlyBuffer();
+    }
+
+    /** Adds up what counts towards the limits, in both parts of each branch. */
+    private static final class Size {
+
+        private static final int OTHER_STEP_BYTES = Key.LIMIT / 16;
+
+        private long steps;
+        private long bytes;
+
+        void add(List<TransactionStep> more, int depth) {
+            if (depth > MAX_DEPTH) {
+                throw new IllegalArgumentException("branches are nested more than " + MAX_DEPTH + " deep");
+            }
+            steps += more.size();
+            for (TransactionStep step : more) {
+                bytes += bytesOf(step);
+                // Branches may share their steps, so counting all of them could take exponential time.
+                if (step instanceof TransactionStep.Branch branch && steps <= MAX_STEPS) {
+                    steps += branch.conditions().size();
+                    branch.conditions()
+                            .forEach(condition -> bytes += condition.value().remaining());
+                    add(branch.then(), depth + 1);
+                    add(branch.otherwise(), depth + 1);
+                }
+            }
+        }
+
+        private static long bytesOf(TransactionStep step) {
+            if (step instanceof TransactionStep.Put put) {
+                return (long) put.key().length() + put.value().remaining();
+            }
+            if (step instanceof TransactionStep.Update update) {
+                return (long) update.key().length()
+                        + update.value().map(ByteBuffer::remaining).orElse(0);
+            }
+            return step instanceof TransactionStep.IfValue value
+                    ? (long) value.key().length() + value.value().remaining()
+                    : OTHER_STEP_BYTES;
+        }
     }
 
     /** Builds a transaction step by step. Not thread-safe. */
@@ -94,7 +138,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
 
         /** Continues only if the row exists and has this value. */
         public Builder ifValue(String table, Key key, byte[] value) {
-            return add(new TransactionStep.IfValue(table, checked(key), checked(value)));
+            return add(new TransactionStep.IfValue(table, checked(key), Transaction.checked(value)));
         }
 
         /** Continues only if nothing in the range was written after this revision, and the revision has not been compacted. */
@@ -108,7 +152,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
          * @throws IllegalArgumentException if the key is empty or the value larger than {@link #MAX_VALUE_BYTES}
          */
         public Builder put(String table, Key key, byte[] value) {
-            return add(new TransactionStep.Put(table, checked(key), checked(value), Optional.empty()));
+            return add(new TransactionStep.Put(table, checked(key), Transaction.checked(value), Optional.empty(), 0));
         }
 
         /**
@@ -123,7 +167,30 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
                 throw new IllegalArgumentException("invalid time to live " + timeToLive + ": use 1 ms to "
                         + LockRequest.MAX_DURATION.toDays() + " days");
             }
-            return add(new TransactionStep.Put(table, checked(key), checked(value), Optional.of(timeToLive)));
+            return add(new TransactionStep.Put(
+                    table, checked(key), Transaction.checked(value), Optional.of(timeToLive), 0));
+        }
+
+        /**
+         * Writes a row that is deleted when a {@linkplain Database#grantLease(String, Duration) lease} of its table ends. The transaction is
+         * rejected with {@link DatabaseError#NO_SUCH_LEASE} if the lease has already ended. A later {@code put} detaches the row.
+         *
+         * @param lease the lease's ID; 0 for none
+         */
+        public Builder putWithLease(String table, Key key, byte[] value, long lease) {
+            return add(
+                    new TransactionStep.Put(table, checked(key), Transaction.checked(value), Optional.empty(), lease));
+        }
+
+        /**
+         * Writes a row that must exist, and keeps a part of it.
+         *
+         * @param value the new value; empty keeps the value
+         * @param lease the ID of the new lease, or 0 for none; empty keeps the lease or the time to live
+         */
+        public Builder update(String table, Key key, Optional<byte[]> value, OptionalLong lease) {
+            return add(new TransactionStep.Update(
+                    table, checked(key), value.map(Transaction::checked), Objects.requireNonNull(lease, "lease")));
         }
 
         /** Deletes a row, if it exists. */
@@ -131,7 +198,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(new TransactionStep.Delete(table, checked(key)));
         }
 
-        /** Deletes the rows of a range. The transaction fails if there are more than {@value Transaction#MAX_RANGE_ROWS}. */
+        /** Deletes the rows of a range. Their number is returned in {@link CommitResult#ranges}. See {@link Transaction#MAX_RANGE_ROWS}. */
         public Builder delete(String table, KeyRange range) {
             return add(new TransactionStep.DeleteRange(table, range));
         }
@@ -152,6 +219,45 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         /** Reads a row as it is after the previous steps. The row is returned in {@link CommitResult#rows}. */
         public Builder get(String table, Key key) {
             return add(new TransactionStep.Get(table, checked(key)));
+        }
+
+        /**
+         * Reads the first rows of a range, as they are after the previous steps, and counts all of them. The result is returned in
+         * {@link CommitResult#ranges}.
+         *
+         * @param limit the maximum number of rows to return; 0 to count only
+         */
+        public Builder scan(String table, KeyRange range, int limit) {
+            return scanAt(0, table, range, limit);
+        }
+
+        /**
+         * Like {@link #scan}, but reads an earlier revision. The transaction is rejected with {@link DatabaseError#COMPACTED} or
+         * {@link DatabaseError#FUTURE_REVISION} if that can't be read.
+         *
+         * @param revision 0 for the same result as {@link #scan}
+         */
+        public Builder scanAt(long revision, String table, KeyRange range, int limit) {
+            if (limit < 0) {
+                throw new IllegalArgumentException("invalid scan limit " + limit + ": it must not be negative");
+            }
+            return add(new TransactionStep.Scan(table, range, limit, checked(revision)));
+        }
+
+        /**
+         * Runs the steps of {@code then} if all conditions hold, and those of {@code otherwise} if not. The members decide this when they
+         * apply the entry, so concurrent writers cause no conflict. Conditions see the rows as they were <em>before the transaction</em>.
+         * The decision is returned in {@link CommitResult#branches}.
+         *
+         * @param then its present steps are copied; it may be empty, and so may {@code otherwise}
+         * @throws IllegalArgumentException if one of the builders has a lock
+         */
+        public Builder branch(List<Comparison> conditions, Builder then, Builder otherwise) {
+            if (then.lock.isPresent() || otherwise.lock.isPresent()) {
+                throw new IllegalArgumentException(
+                        "a branch can't have its own lock: give it to the whole transaction");
+            }
+            return add(new TransactionStep.Branch(conditions, then.steps, otherwise.steps));
         }
 
         /** Writes under a lock: everything that is written must be in its exclusive scopes, and the lock must still be held. */
@@ -197,14 +303,6 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
                 throw new IllegalArgumentException("invalid revision " + revision + ": use one that was read, or 0");
             }
             return revision;
-        }
-
-        private static ByteBuffer checked(byte[] value) {
-            if (value.length > MAX_VALUE_BYTES) {
-                throw new IllegalArgumentException("a value of " + value.length + " bytes exceeds the limit of "
-                        + MAX_VALUE_BYTES + ": split it into several rows and write them in one transaction");
-            }
-            return ByteBuffer.wrap(value.clone()).asReadOnlyBuffer();
         }
     }
 }

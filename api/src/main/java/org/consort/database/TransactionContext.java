@@ -15,7 +15,7 @@ public interface TransactionContext {
     long revision();
 
     /**
-     * Reads a row.
+     * Reads a row. Of a row that this transaction has written, only the key and the value are known; its revision is 0.
      *
      * @throws RejectedException if there is no such table
      */

@@ -2,7 +2,9 @@ package org.consort.database;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** One step of a {@link Transaction}. Use {@link Transaction#builder} to create and validate steps. */
 public sealed interface TransactionStep {
@@ -21,13 +23,37 @@ public sealed interface TransactionStep {
     record IfRevision(String table, Key key, long revision) implements OnTable {}
 
     /** Continues only if the row exists and has this value. */
-    record IfValue(String table, Key key, ByteBuffer value) implements OnTable {}
+    record IfValue(String table, Key key, ByteBuffer value) implements OnTable {
+
+        /** A read-only view with its own position. */
+        @Override
+        public ByteBuffer value() {
+            return value.asReadOnlyBuffer();
+        }
+    }
 
     /** Continues only if nothing in the range was written after this revision. */
     record IfUnchanged(String table, KeyRange range, long since) implements OnTable {}
 
-    /** Writes a row. */
-    record Put(String table, Key key, ByteBuffer value, Optional<Duration> timeToLive) implements OnTable {}
+    /** Writes a row. It has a time to live, or a lease other than 0, or neither. */
+    record Put(String table, Key key, ByteBuffer value, Optional<Duration> timeToLive, long lease) implements OnTable {
+
+        /** A read-only view with its own position. */
+        @Override
+        public ByteBuffer value() {
+            return value.asReadOnlyBuffer();
+        }
+    }
+
+    /** Writes a row that exists. It keeps the value or the lease for which this step has none. */
+    record Update(String table, Key key, Optional<ByteBuffer> value, OptionalLong lease) implements OnTable {
+
+        /** A read-only view with its own position. */
+        @Override
+        public Optional<ByteBuffer> value() {
+            return value.map(ByteBuffer::asReadOnlyBuffer);
+        }
+    }
 
     /** Deletes a row, if it exists. */
     record Delete(String table, Key key) implements OnTable {}
@@ -40,4 +66,19 @@ public sealed interface TransactionStep {
 
     /** Reads a row, as it is after the previous steps. */
     record Get(String table, Key key) implements OnTable {}
+
+    /** Reads and counts the rows of a range at a revision; at revision 0, as they are after the previous steps. */
+    record Scan(String table, KeyRange range, int limit, long revision) implements OnTable {}
+
+    /** Runs one list of steps if all conditions hold, and the other list otherwise. */
+    record Branch(List<Comparison> conditions, List<TransactionStep> then, List<TransactionStep> otherwise)
+            implements TransactionStep {
+
+        /** Copies the lists. */
+        public Branch {
+            conditions = List.copyOf(conditions);
+            then = List.copyOf(then);
+            otherwise = List.copyOf(otherwise);
+        }
+    }
 }

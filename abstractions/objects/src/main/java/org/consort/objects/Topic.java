@@ -16,7 +16,7 @@ import org.consort.database.Transaction;
  * database's history: the last 65,536 writes or 64 MiB, of all tables. It never slows down publishers. If it falls further behind, it is told that it
  * has {@linkplain Subscriber#missed missed} messages.
  *
- * <p>A message has at most 1 MiB. The {@linkplain org.consort.objects package} describes threads and errors.
+ * <p>A message has at most 1.5 MiB. The {@linkplain org.consort.objects package} describes threads and errors.
  *
  * @param <T> the type of the messages
  */

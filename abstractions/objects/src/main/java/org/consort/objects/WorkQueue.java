@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An item returns to its place in the queue if it is closed without an acknowledgement, or if its worker's member crashes, leaves or is excluded.
  * So each item is processed <em>at least once</em>. A worker that was paused may still be working on an item that another has taken since.
  *
- * <p>An item has at most 1 MiB. All queues of a group share the table {@code objects.queues}, which holds 1 GiB by default. The
+ * <p>An item has at most 1.5 MiB. All queues of a group share the table {@code objects.queues}, which holds 1 GiB by default. The
  * {@linkplain org.consort.objects package} describes threads, timeouts and errors.
  *
  * @param <T> the type of the items

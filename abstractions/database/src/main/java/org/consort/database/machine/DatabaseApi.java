@@ -21,6 +21,7 @@ import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
+import org.consort.database.LeaseInfo;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
@@ -28,7 +29,6 @@ import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
-import org.consort.database.TransactionStep;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.models.DeclinedException;
@@ -107,14 +107,8 @@ final class DatabaseApi implements Database {
 
     /** @param kind of the entry */
     CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
-        for (TransactionStep step : transaction.steps()) {
-            if (step instanceof TransactionStep.OnTable onTable) {
-                Names.check("table name", onTable.table());
-            }
-        }
-        return limit.allows(store(), transaction.steps())
-                ? submit(RequestCodec.transaction(kind, transaction), ResponseCodec::committed)
-                : full();
+        ByteBuffer entry = RequestCodec.transaction(kind, transaction);
+        return limit.allows(store(), transaction.steps()) ? submit(entry, ResponseCodec::committed) : full();
     }
 
     @Override
@@ -161,11 +155,43 @@ final class DatabaseApi implements Database {
 
     @Override
     public CompletableFuture<Long> renew(LockHandle grant, Duration lease) {
-        if (lease.compareTo(Duration.ofMillis(1)) < 0 || lease.compareTo(LockRequest.MAX_DURATION) > 0) {
-            throw new IllegalArgumentException(
-                    "invalid lease " + lease + ": use 1 ms to " + LockRequest.MAX_DURATION.toDays() + " days");
-        }
-        return ValueFuture.of(write(RequestCodec.renew(grant, lease)));
+        return ValueFuture.of(write(RequestCodec.renew(grant, checked(lease))));
+    }
+
+    @Override
+    public CompletableFuture<Long> grantLease(String table, long id, Duration timeToLive) {
+        ByteBuffer entry = RequestCodec.grantLease(Names.check("table name", table), id, checked(timeToLive));
+        return ValueFuture.of(submit(entry, ResponseCodec::number));
+    }
+
+    @Override
+    public CompletableFuture<Duration> renewLease(String table, long id) {
+        ByteBuffer entry = RequestCodec.lease(RequestCodec.RENEW_LEASE, Names.check("table name", table), id);
+        return ValueFuture.of(
+                submit(entry, outcome -> ResponseCodec.number(outcome).map(Duration::ofMillis)));
+    }
+
+    @Override
+    public CompletableFuture<Long> revokeLease(String table, long id) {
+        return ValueFuture.of(
+                write(RequestCodec.lease(RequestCodec.REVOKE_LEASE, Names.check("table name", table), id)));
+    }
+
+    @Override
+    public CompletableFuture<Optional<LeaseInfo>> lease(String table, long id) {
+        Names.check("table name", table);
+        return ValueFuture.of(linearizable(machine -> {
+            RowStore store = machine.state().store();
+            return Optional.ofNullable(store.directory().find(table).leases.get(id))
+                    .map(lease -> lease.info(store.ticks()));
+        }));
+    }
+
+    @Override
+    public CompletableFuture<List<Long>> leases(String table) {
+        Names.check("table name", table);
+        return ValueFuture.of(linearizable(machine -> List.copyOf(
+                machine.state().store().directory().find(table).leases.keySet())));
     }
 
     @Override
@@ -224,6 +250,12 @@ final class DatabaseApi implements Database {
     public Registration watch(Watch watch, WatchListener listener) {
         Names.check("table name", watch.table());
         return registry.watchers().add(watch, requireNonNull(listener, "listener"));
+    }
+
+    @Override
+    public CompletableFuture<Long> watchProgress() {
+        return ValueFuture.of(
+                registry.serving().map(registry.watchers()::progress).orElseGet(this::notYet));
     }
 
     @Override
@@ -333,6 +365,14 @@ final class DatabaseApi implements Database {
                     + Transaction.MAX_VALUE_BYTES + ": split it into several rows and write them in one transaction");
         }
         return value;
+    }
+
+    private static Duration checked(Duration lease) {
+        if (lease.compareTo(Duration.ofMillis(1)) < 0 || lease.compareTo(LockRequest.MAX_DURATION) > 0) {
+            throw new IllegalArgumentException(
+                    "invalid lease " + lease + ": use 1 ms to " + LockRequest.MAX_DURATION.toDays() + " days");
+        }
+        return lease;
     }
 
     private static long checkedQuota(long bytes) {

@@ -31,8 +31,8 @@ import org.consort.spi.model.StateMachineContext;
  * Applies the entries of the log, the same at every member. Each request is executed completely or not at all.
  *
  * <p>Time is counted in ticks, and each tick is a log entry. As long as anything has a deadline, the oldest member submits
- * the next tick 100 ms after it has applied the last one. So the log's time is never faster than that member's clock, it
- * stops while nobody can write, and nothing expires earlier than promised.
+ * a tick 100 ms after it has submitted the last one, but not before it has applied that one. So the log's time is never faster
+ * than that member's clock, it stops while nobody can write, and ordering does not slow it down.
  */
 final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
@@ -44,7 +44,12 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private long epoch;
     private long line;
     private boolean isOldest;
+
+    /** The token of the last alarm, which is the tick before the one that it submits. */
     private long armed = -1;
+
+    /** The token of an alarm that came before its tick was applied. */
+    private long overdue = -1;
 
     DatabaseStateMachine(StateMachineContext context, LocalRegistry registry) {
         super(context, registry.counters());
@@ -76,6 +81,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     @Override
     protected ByteBuffer execute(Entry entry, ByteReader in) {
         epoch = entry.epoch();
+        state.store().history().release(registry.watchers().readUpTo());
         int kind = in.getByte();
         return switch (kind) {
             case RequestCodec.PUT_ONE -> put(entry, in, false);
@@ -92,6 +98,9 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             case RequestCodec.TICK -> tick(entry, in);
             case RequestCodec.COMPACT -> compact(in);
             case RequestCodec.ABANDON -> abandon(entry, in);
+            case RequestCodec.GRANT_LEASE -> grantLease(entry, in);
+            case RequestCodec.RENEW_LEASE -> renewLease(readLease(in));
+            case RequestCodec.REVOKE_LEASE -> revokeLease(entry, readLease(in));
             default -> throw new MalformedException("an entry of kind " + kind);
         };
     }
@@ -109,7 +118,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         }
         state.locks().checkWrite(table, key, Optional.empty());
         table.checkQuota(RowStore.bytes(key, value) - (row == null ? 0 : row.bytes()));
-        state.store().put(table, versions, key, new RowStore.Draft(value, 0, entry.index()));
+        state.store().put(table, versions, key, new RowStore.Draft(value, 0, Lease.NONE, entry.index()));
         return published(entry);
     }
 
@@ -138,13 +147,13 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             lock = Optional.of(state.locks().held(Fields.grant(in), entry.sender()));
             unlocks = in.getFlag();
         }
-        List<TransactionExecutor.Found> found = new TransactionExecutor(state, lock, entry.index()).run(in, yields);
+        TransactionExecutor.Results results = new TransactionExecutor(state, lock, entry.index()).run(in, yields);
         registry.watchers().wake(this);
         if (unlocks) {
             release(List.of(lock.orElseThrow()), receipt(entry));
         }
         arm();
-        return entry.isLocal() ? ResponseCodec.rows(found) : NOTHING;
+        return entry.isLocal() ? ResponseCodec.results(results, state.store().revision()) : NOTHING;
     }
 
     private ByteBuffer create(Entry entry, ByteReader in) {
@@ -195,6 +204,39 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         return NOTHING;
     }
 
+    private ByteBuffer grantLease(Entry entry, ByteReader in) {
+        Table table = state.store().directory().find(Names.readView(in));
+        long id = in.getLong();
+        long millis = in.getLong(1, Limits.MILLIS);
+        in.atEnd();
+        if (id == Lease.NONE) {
+            id = entry.index();
+            while (table.leases.containsKey(id)) {
+                id++;
+            }
+        }
+        state.store().leases().grant(new Lease(table, id, millis), state.store().ticks() + Limits.ticks(millis));
+        arm();
+        return Responses.number(id);
+    }
+
+    private Lease readLease(ByteReader in) {
+        Table table = state.store().directory().find(Names.readView(in));
+        long id = in.getLong();
+        in.atEnd();
+        return table.lease(id);
+    }
+
+    private ByteBuffer renewLease(Lease lease) {
+        state.store().leases().renew(lease, state.store().ticks());
+        return Responses.number(lease.millis);
+    }
+
+    private ByteBuffer revokeLease(Entry entry, Lease lease) {
+        state.store().revoke(lease, entry.index());
+        return published(entry);
+    }
+
     private ByteBuffer lock(Entry entry, ByteReader in) {
         long token = in.getLong();
         long lease = in.getLong(0, Limits.MILLIS);
@@ -225,12 +267,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private LockScope scope(LockHold hold, ByteReader in) {
         Table table = state.store().directory().find(Names.readView(in));
         byte[] from = Fields.key(in, 0);
-        Optional<byte[]> to = Fields.rangeEnd(in);
-        boolean exclusive = in.getFlag();
-        if (to.isPresent() && !TransactionExecutor.isIn(from, from, to)) {
-            throw new MalformedException("a range that ends before it begins");
-        }
-        return new LockScope(hold, table, from, to, exclusive);
+        return new LockScope(hold, table, from, Fields.rangeEnd(in, from), in.getFlag());
     }
 
     private ByteBuffer unlock(Entry entry, ByteReader in) {
@@ -286,6 +323,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         in.atEnd();
         RowStore store = state.store();
         store.history().compact(Math.min(revision, store.revision()));
+        store.history().release(registry.watchers().readUpTo());
         return NOTHING;
     }
 
@@ -316,6 +354,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         registry.watchers().follow(line);
         isOldest = view.oldest().id().equals(self());
         armed = -1;
+        overdue = -1;
         release(state.locks().of(member -> !view.contains(member)), new Receipt(epoch, view.index()));
         arm();
     }
@@ -323,7 +362,10 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     /** Schedules the next tick, if anything has a deadline. */
     private void arm() {
         long ticks = state.store().ticks();
-        if (isOldest && armed != ticks && isTimed()) {
+        if (overdue == ticks) {
+            overdue = -1;
+            context().callAfter(0, ticks);
+        } else if (isOldest && armed != ticks && armed != ticks + 1 && isTimed()) {
             armed = ticks;
             context().callAfter(TICK_NANOS, ticks);
         }
@@ -338,13 +380,25 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         enter();
         if (token == OrphanedLocks.TIMER) {
             registry.orphans().again();
-        } else if (isOldest && token == state.store().ticks() && isTimed()) {
-            // The outcome doesn't matter: the timer submits the tick again until it is in the log.
-            var unused = context().submit(RequestCodec.tick(token + 1), Delivery.ATOMIC);
-            context().callAfter(AGAIN_NANOS, token);
-        } else if (token == armed) {
-            armed = -1;
+        } else if (token == state.store().ticks() + 1) {
+            overdue = token;
+        } else if (token == state.store().ticks()) {
+            submitTick(token + 1);
         }
+    }
+
+    private void submitTick(long number) {
+        if (!isOldest || !isTimed()) {
+            armed = -1;
+            return;
+        }
+        context().callAfter(AGAIN_NANOS, number - 1);
+        if (armed != number) {
+            armed = number;
+            context().callAfter(TICK_NANOS, number);
+        }
+        // The outcome doesn't matter: the timer submits the tick again until it is in the log.
+        var unused = context().submit(RequestCodec.tick(number), Delivery.ATOMIC);
     }
 
     @Override
@@ -392,6 +446,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             state = saved;
             epoch = saved.epoch();
             armed = -1;
+            overdue = -1;
         });
         registry.serve(this);
         registry.watchers().begin(this, line);

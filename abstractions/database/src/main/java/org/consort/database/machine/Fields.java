@@ -1,5 +1,6 @@
 package org.consort.database.machine;
 
+import java.util.Arrays;
 import java.util.Optional;
 import org.consort.Receipt;
 import org.consort.database.Key;
@@ -44,6 +45,13 @@ final class Fields {
     static Optional<byte[]> rangeEnd(ByteReader in) {
         byte[] key = key(in, 0);
         return key.length == 0 ? Optional.empty() : Optional.of(key);
+    }
+
+    /** The same, for a range that must not be empty. */
+    static Optional<byte[]> rangeEnd(ByteReader in, byte[] from) {
+        Optional<byte[]> to = rangeEnd(in);
+        in.check(to.isEmpty() || Arrays.compareUnsigned(from, to.get()) < 0, "a range that ends before it begins");
+        return to;
     }
 
     static ByteWriter putGrant(ByteWriter out, LockHandle grant) {

@@ -22,10 +22,7 @@ record HeapLimit(long bytes) {
     /** The same for a transaction. Rows of deleted ranges count as if they stayed. */
     boolean allows(RowStore store, List<TransactionStep> steps) {
         // A transaction has no more than this.
-        return store.heapBytes() + 2 * Transaction.MAX_BYTES <= bytes
-                || allows(
-                        store,
-                        steps.stream().mapToLong(step -> growth(store, step)).sum());
+        return store.heapBytes() + 2 * Transaction.MAX_BYTES <= bytes || allows(store, growth(store, steps));
     }
 
     String refusal(RowStore store) {
@@ -38,9 +35,21 @@ record HeapLimit(long bytes) {
         return growth <= 0 || store.heapBytes() + growth <= bytes;
     }
 
+    private static long growth(RowStore store, List<TransactionStep> steps) {
+        return steps.stream().mapToLong(step -> growth(store, step)).sum();
+    }
+
     private static long growth(RowStore store, TransactionStep step) {
         if (step instanceof TransactionStep.Put put) {
             return growth(store, put.table(), put.key(), put.value().remaining());
+        }
+        if (step instanceof TransactionStep.Update update) {
+            return update.value()
+                    .map(value -> growth(store, update.table(), update.key(), value.remaining()))
+                    .orElse(0L);
+        }
+        if (step instanceof TransactionStep.Branch branch) {
+            return Math.max(growth(store, branch.then()), growth(store, branch.otherwise()));
         }
         if (step instanceof TransactionStep.Add add) {
             return growth(store, add.table(), add.key(), Long.BYTES);

@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.database.RowEvent;
 import org.consort.spi.model.IntervalTree;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the history for many watches, and passes each write on to those that it touches. The others cost nothing. Writes that
@@ -35,10 +37,16 @@ final class HistoryReader {
     private static final Comparator<Place> ORDER =
             Comparator.comparing(Place::table).thenComparing(Place::key, Arrays::compareUnsigned);
 
+    private final ToLongFunction<WriteHistory> oldest;
     private final IntervalTree<Place, Watcher> watchers = new IntervalTree<>(ORDER);
 
     /** The revision up to which everything was read. */
     private AtomicLong position = new AtomicLong();
+
+    /** @param oldest the position before which it can't read */
+    HistoryReader(ToLongFunction<WriteHistory> oldest) {
+        this.oldest = oldest;
+    }
 
     /**
      * Adds a watch. Returns false if it begins before the position.
@@ -73,9 +81,8 @@ final class HistoryReader {
             long at = position.get();
             long present = store.revision();
             RowVersion commit = store.history().after(at);
-            long floor = store.history().floor();
-            if (floor > at) {
-                skip(floor);
+            if (oldest.applyAsLong(store.history()) > at) {
+                skip(store.history().floor());
             } else if (commit == null || commit.revision > present) {
                 position.set(Math.max(at, present));
                 return true;
@@ -99,7 +106,7 @@ final class HistoryReader {
             }
         }
         // If it was compacted in the meantime, events may be missing. The next step reports that.
-        if (history.floor() < commit.revision) {
+        if (history.lastDropped() < commit.revision) {
             touched.forEach(watcher -> watcher.changed(commit.revision, events));
             position.set(commit.revision);
         }
@@ -108,8 +115,11 @@ final class HistoryReader {
 
     private static RowEvent event(RowVersion version) {
         Key key = Key.of(version.versions.key);
-        Optional<Row> row = version.isRow() ? Optional.of(SnapshotReads.row(version)) : Optional.empty();
-        return new RowEvent(key, KINDS[version.kind], row);
+        return new RowEvent(key, KINDS[version.kind], row(version), row(version.previous));
+    }
+
+    private static Optional<Row> row(@Nullable RowVersion version) {
+        return version != null && version.isRow() ? Optional.of(SnapshotReads.row(version)) : Optional.empty();
     }
 
     /** This member has adopted a state of this revision. */

@@ -15,13 +15,16 @@ final class Limits {
     /** Maximum number of scopes of all these locks together. */
     static final int SCOPES = 1 << 17;
 
+    /** Maximum number of leases. */
+    static final int LEASES = 1 << 18;
+
     /** Maximum number of writes in the history; a power of two. */
     static final int HISTORY_COMMITS = 1 << 16;
 
     /** Maximum size of the history, in bytes. */
     static final long HISTORY_BYTES = 64L << 20;
 
-    /** Maximum number of rows that expire at one tick; the others wait for the next tick. */
+    /** Maximum number of rows that expire at one tick; the others wait for the next tick. The rows of a lease are never split. */
     static final int EXPIRED = 1 << 14;
 
     /** How much a tick advances the log's time. */
@@ -37,12 +40,15 @@ final class Limits {
     static final int VALUE_BYTES = Transaction.MAX_VALUE_BYTES;
 
     /** Memory that a row takes besides its key and its value. */
-    static final int ROW_HEAP_BYTES = 140;
+    static final int ROW_HEAP_BYTES = 164;
 
     private Limits() {}
 
-    /** The number of ticks that take at least this long, wherever between two ticks the time begins. */
+    /** The next tick may have been submitted long ago, and the one after it as soon as that is applied. So these two may take no time. */
+    static final int INSTANT_TICKS = 2;
+
+    /** The number of ticks that take at least this long. */
     static long ticks(long millis) {
-        return (millis + TICK_MILLIS - 1) / TICK_MILLIS + 1;
+        return (millis + TICK_MILLIS - 1) / TICK_MILLIS + INSTANT_TICKS;
     }
 }

@@ -2,6 +2,8 @@ package org.consort.database.machine;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import org.consort.database.Comparison;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
@@ -31,6 +33,10 @@ final class RequestCodec {
     /** A transaction that conflicts if another one has the turn for a row that it writes. */
     static final int YIELDING_TRANSACTION = 14;
 
+    static final int GRANT_LEASE = 15;
+    static final int RENEW_LEASE = 16;
+    static final int REVOKE_LEASE = 17;
+
     /** Kinds of steps. */
     static final int IF_REVISION = 1;
 
@@ -42,6 +48,9 @@ final class RequestCodec {
     static final int ADD = 7;
     static final int GET = 8;
     static final int IF_HELD = 9;
+    static final int UPDATE = 10;
+    static final int SCAN = 11;
+    static final int BRANCH = 12;
 
     private RequestCodec() {}
 
@@ -98,6 +107,18 @@ final class RequestCodec {
                 .buffer();
     }
 
+    static ByteBuffer grantLease(String table, long id, Duration timeToLive) {
+        return table(new ByteWriter(96), GRANT_LEASE, table)
+                .putLong(id)
+                .putLong(timeToLive.toMillis())
+                .buffer();
+    }
+
+    /** Renews or revokes a lease. */
+    static ByteBuffer lease(int kind, String table, long id) {
+        return table(new ByteWriter(80), kind, table).putLong(id).buffer();
+    }
+
     static ByteBuffer tick(long number) {
         return new ByteWriter(16).putByte(TICK).putLong(number).buffer();
     }
@@ -131,12 +152,40 @@ final class RequestCodec {
         ByteWriter out = new ByteWriter(64 * transaction.steps().size()).putByte(kind);
         out.putFlag(transaction.lock().isPresent());
         transaction.lock().ifPresent(grant -> Fields.putGrant(out, grant).putFlag(transaction.unlocks()));
-        out.putInt(transaction.steps().size());
-        transaction.steps().forEach(step -> step(out, step));
-        return out.buffer();
+        return steps(out, transaction.steps()).buffer();
+    }
+
+    private static ByteWriter steps(ByteWriter out, List<TransactionStep> steps) {
+        out.putInt(steps.size());
+        steps.forEach(step -> step(out, step));
+        return out;
+    }
+
+    /** Each part begins with its length, so that the one that does not run can be skipped. */
+    private static void branch(ByteWriter out, TransactionStep.Branch branch) {
+        out.putByte(BRANCH).putInt(branch.conditions().size());
+        for (Comparison condition : branch.conditions()) {
+            Fields.putRange(Names.write(out, Names.check("table name", condition.table())), condition.range())
+                    .putByte(condition.field().ordinal())
+                    .putByte(condition.operator().ordinal())
+                    .putLong(condition.number())
+                    .putBytes(condition.value());
+        }
+        out.putBytes(steps(new ByteWriter(), branch.then()).buffer());
+        out.putBytes(steps(new ByteWriter(), branch.otherwise()).buffer());
+    }
+
+    private static void update(ByteWriter out, TransactionStep.Update update) {
+        row(out, UPDATE, update.table(), update.key()).putFlag(update.value().isPresent());
+        update.value().ifPresent(out::putBytes);
+        out.putFlag(update.lease().isPresent());
+        update.lease().ifPresent(out::putLong);
     }
 
     private static void step(ByteWriter out, TransactionStep step) {
+        if (step instanceof TransactionStep.OnTable onTable) {
+            Names.check("table name", onTable.table());
+        }
         if (step instanceof TransactionStep.IfRevision s) {
             row(out, IF_REVISION, s.table(), s.key()).putLong(s.revision());
         } else if (step instanceof TransactionStep.IfValue s) {
@@ -145,7 +194,7 @@ final class RequestCodec {
             Fields.putRange(table(out, IF_UNCHANGED, s.table()), s.range()).putLong(s.since());
         } else if (step instanceof TransactionStep.Put s) {
             long millis = s.timeToLive().map(Duration::toMillis).orElse(0L);
-            row(out, PUT, s.table(), s.key()).putLong(millis).putBytes(s.value());
+            row(out, PUT, s.table(), s.key()).putLong(millis).putLong(s.lease()).putBytes(s.value());
         } else if (step instanceof TransactionStep.Delete s) {
             row(out, DELETE, s.table(), s.key());
         } else if (step instanceof TransactionStep.DeleteRange s) {
@@ -156,6 +205,14 @@ final class RequestCodec {
             row(out, GET, s.table(), s.key());
         } else if (step instanceof TransactionStep.IfHeld s) {
             Fields.putGrant(out.putByte(IF_HELD), s.lock());
+        } else if (step instanceof TransactionStep.Update s) {
+            update(out, s);
+        } else if (step instanceof TransactionStep.Scan s) {
+            Fields.putRange(table(out, SCAN, s.table()), s.range())
+                    .putInt(s.limit())
+                    .putLong(s.revision());
+        } else if (step instanceof TransactionStep.Branch s) {
+            branch(out, s);
         }
     }
 }

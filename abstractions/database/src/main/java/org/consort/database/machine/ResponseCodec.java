@@ -4,40 +4,55 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.consort.Outcome;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
+import org.consort.database.RangeResult;
 import org.consort.database.Row;
-import org.consort.database.Transaction;
 import org.consort.models.Responses;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.model.StateMachine;
 
 /** The responses of this model, and the outcomes that users get for them; see {@link Responses}. */
 final class ResponseCodec {
 
-    private static final int ROWS = Responses.FIRST_OWN_KIND;
+    private static final int RESULTS = Responses.FIRST_OWN_KIND;
 
     private static final DatabaseError[] ERRORS = DatabaseError.values();
 
     private ResponseCodec() {}
 
-    static ByteBuffer rows(List<TransactionExecutor.Found> rows) {
-        if (rows.isEmpty()) {
-            return StateMachine.NOTHING;
+    /** The response to a transaction, after which the database has this revision. */
+    static ByteBuffer results(TransactionExecutor.Results results, long revision) {
+        ByteWriter out =
+                new ByteWriter(32 + 96 * results.rows().size()).putByte(RESULTS).putLong(revision);
+        out.putInt(results.rows().size());
+        for (Optional<RowVersion> row : results.rows()) {
+            out.putFlag(row.isPresent());
+            row.ifPresent(present -> putRow(out, present));
         }
-        ByteWriter out = new ByteWriter(64 * rows.size()).putByte(ROWS).putInt(rows.size());
-        for (TransactionExecutor.Found row : rows) {
-            byte[] value = row.value();
-            Fields.putKey(out, row.key()).putFlag(value != null);
-            if (value != null) {
-                out.putLong(row.revision()).putBytes(value);
-            }
+        out.putInt(results.branches().size());
+        results.branches().forEach(out::putFlag);
+        out.putInt(results.ranges().size());
+        for (TransactionExecutor.Range range : results.ranges()) {
+            out.putInt(range.rows().size());
+            range.rows().forEach(row -> putRow(out, row));
+            out.putLong(range.count());
         }
         return out.buffer();
+    }
+
+    private static void putRow(ByteWriter out, RowVersion row) {
+        Fields.putKey(out, row.versions.key).putBytes(row.value);
+        out.putLong(row.revision).putLong(row.created).putLong(row.number).putLong(row.lease);
+    }
+
+    /** The outcome of a request whose response is a number. */
+    static Outcome<Long> number(Outcome<ByteBuffer> outcome) {
+        return Responses.outcome(outcome, ERRORS, (receipt, in) -> in.getLong());
     }
 
     /** The outcome of a write. */
@@ -47,10 +62,7 @@ final class ResponseCodec {
 
     /** The outcome of a transaction. */
     static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome) {
-        return Responses.outcome(
-                outcome,
-                ERRORS,
-                (receipt, in) -> new CommitResult(receipt.index(), in.hasRemaining() ? readRows(in) : List.of()));
+        return Responses.outcome(outcome, ERRORS, (receipt, in) -> readResults(receipt.index(), in));
     }
 
     /** The outcome of a request for locks that were granted at once. */
@@ -58,18 +70,28 @@ final class ResponseCodec {
         return Responses.outcome(outcome, ERRORS, (receipt, in) -> new LockHandle(receipt.index(), receipt));
     }
 
-    private static List<Optional<Row>> readRows(ByteReader in) {
-        int count = in.getInt(0, Transaction.MAX_STEPS);
-        List<Optional<Row>> rows = new ArrayList<>(count);
+    private static CommitResult readResults(long revision, ByteReader in) {
+        long databaseRevision = in.getLong();
+        return new CommitResult(
+                revision,
+                readList(in, () -> in.getFlag() ? Optional.of(readRow(in)) : Optional.empty()),
+                readList(in, in::getFlag),
+                readList(in, () -> new RangeResult(readList(in, () -> readRow(in)), in.getLong())),
+                databaseRevision);
+    }
+
+    private static <T> List<T> readList(ByteReader in, Supplier<T> element) {
+        int count = in.getInt();
+        List<T> list = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            Key key = Key.of(Fields.key(in, 1));
-            if (in.getFlag()) {
-                long revision = in.getLong();
-                rows.add(Optional.of(new Row(key, ByteBuffer.wrap(in.getBytes(Limits.VALUE_BYTES)), revision)));
-            } else {
-                rows.add(Optional.empty());
-            }
+            list.add(element.get());
         }
-        return rows;
+        return list;
+    }
+
+    private static Row readRow(ByteReader in) {
+        Key key = Key.of(Fields.key(in, 1));
+        ByteBuffer value = ByteBuffer.wrap(in.getBytes(Limits.VALUE_BYTES));
+        return new Row(key, value, in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 }

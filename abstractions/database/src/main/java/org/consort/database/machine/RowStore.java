@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.consort.database.TableInfo;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class RowStore {
     private final RowCache cache = new RowCache();
     private final WriteHistory history;
     private final TreeSet<RowVersion> expiring = new TreeSet<>(BY_EXPIRY);
+    private final Leases leases = new Leases();
     private volatile long revision;
     private long heapBytes;
     private long ticks;
@@ -53,6 +55,10 @@ final class RowStore {
         return history;
     }
 
+    Leases leases() {
+        return leases;
+    }
+
     /** The index of the last entry that wrote something. Any thread. */
     long revision() {
         return revision;
@@ -75,7 +81,7 @@ final class RowStore {
     }
 
     boolean isExpiring() {
-        return !expiring.isEmpty();
+        return !expiring.isEmpty() || !leases.all().isEmpty();
     }
 
     /**
@@ -84,13 +90,18 @@ final class RowStore {
      * @param known the row's versions, if there are any
      */
     void put(Table table, @Nullable RowVersions known, byte[] key, Draft draft) {
-        append(new RowVersion(
-                known == null ? table.make(key) : known, draft.at(), RowVersion.PUT, draft.value(), draft.expires()));
+        append(RowVersion.put(known == null ? table.make(key) : known, draft));
     }
 
     /** Deletes a row that exists. */
     void delete(RowVersions versions, long at) {
-        append(new RowVersion(versions, at, RowVersion.DELETED, RowVersion.NO_VALUE, 0));
+        append(RowVersion.tombstone(versions, RowVersion.DELETED, at));
+    }
+
+    /** Ends a lease, and deletes its rows. */
+    void revoke(Lease lease, long at) {
+        List.copyOf(lease.rows).forEach(versions -> delete(versions, at));
+        leases.remove(lease);
     }
 
     /** The size of a row, as quotas count it. */
@@ -119,10 +130,18 @@ final class RowStore {
             }
             over.add(version);
         }
+        List<Lease> ended = new ArrayList<>();
+        for (Lease lease : leases.all()) {
+            if (lease.deadline > ticks || over.size() + ended.size() >= Limits.EXPIRED) {
+                break;
+            }
+            ended.add(lease);
+            lease.rows.forEach(versions -> over.add(Objects.requireNonNull(versions.head)));
+        }
         // In the order of a snapshot, so that watches get the same events at every member.
         over.sort(BY_ROW);
-        over.forEach(
-                version -> append(new RowVersion(version.versions, at, RowVersion.EXPIRED, RowVersion.NO_VALUE, 0)));
+        over.forEach(version -> append(RowVersion.tombstone(version.versions, RowVersion.EXPIRED, at)));
+        ended.forEach(leases::remove);
         publish(at);
     }
 
@@ -132,7 +151,8 @@ final class RowStore {
         heapBytes -= table.heapBytes();
         cache.clear();
         expiring.removeIf(version -> version.versions.table == table);
-        history.compact(at);
+        leases.forget(table);
+        history.clear(at);
         history.forget(table);
         revision = at;
     }
@@ -147,8 +167,17 @@ final class RowStore {
     void adopt(RowVersions versions) {
         RowVersion row = versions.row();
         count(versions.table, null, row);
-        if (row != null && row.expires > 0) {
-            expiring.add(row);
+        if (row != null) {
+            schedule(row);
+        }
+    }
+
+    /** Lets the current version of a row expire by its time to live or with its lease, if it has one. */
+    private void schedule(RowVersion version) {
+        if (version.expires > 0) {
+            expiring.add(version);
+        } else if (version.lease != Lease.NONE) {
+            version.versions.table.lease(version.lease).rows.add(version.versions);
         }
     }
 
@@ -179,10 +208,10 @@ final class RowStore {
         count(versions.table, before, version);
         if (before != null && before.expires > 0) {
             expiring.remove(before);
+        } else if (before != null && before.lease != Lease.NONE) {
+            versions.table.lease(before.lease).rows.remove(versions);
         }
-        if (version.expires > 0) {
-            expiring.add(version);
-        }
+        schedule(version);
         versions.head = version;
         if (last == null) {
             first = version;
@@ -196,7 +225,8 @@ final class RowStore {
      * A new version that is to be written.
      *
      * @param expires the tick at which the row expires; 0 for never
+     * @param lease its ID; {@link Lease#NONE} if the row has none, which it must if it expires by itself
      * @param at the revision
      */
-    record Draft(byte[] value, long expires, long at) {}
+    record Draft(byte[] value, long expires, long lease, long at) {}
 }

@@ -18,6 +18,14 @@ final class RowVersion {
     /** The tick at which the row expires; 0 for never. */
     final long expires;
 
+    /** The revision at which the row was created. */
+    final long created;
+
+    /** 1 for the version that created the row, and so on. */
+    final long number;
+
+    final long lease;
+
     /** The previous version of the row; null if there was none, or it is no longer kept. */
     @Nullable
     RowVersion previous;
@@ -26,12 +34,28 @@ final class RowVersion {
     @Nullable
     RowVersion sibling;
 
-    RowVersion(RowVersions versions, long revision, byte kind, byte[] value, long expires) {
+    RowVersion(RowVersions versions, byte kind, RowStore.Draft draft, long created, long number) {
         this.versions = versions;
-        this.revision = revision;
+        this.revision = draft.at();
         this.kind = kind;
-        this.value = value;
-        this.expires = expires;
+        this.value = draft.value();
+        this.expires = draft.expires();
+        this.lease = draft.lease();
+        this.created = created;
+        this.number = number;
+    }
+
+    /** The version that follows the current one. */
+    static RowVersion put(RowVersions versions, RowStore.Draft draft) {
+        RowVersion row = versions.row();
+        return row == null
+                ? new RowVersion(versions, PUT, draft, draft.at(), 1)
+                : new RowVersion(versions, PUT, draft, row.created, row.number + 1);
+    }
+
+    /** The version that marks a row as deleted or expired. */
+    static RowVersion tombstone(RowVersions versions, byte kind, long at) {
+        return new RowVersion(versions, kind, new RowStore.Draft(NO_VALUE, 0, Lease.NONE, at), 0, 0);
     }
 
     boolean isRow() {

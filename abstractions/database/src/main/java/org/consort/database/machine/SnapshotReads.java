@@ -23,7 +23,13 @@ final class SnapshotReads {
     private SnapshotReads() {}
 
     static Row row(RowVersion version) {
-        return new Row(Key.of(version.versions.key), ByteBuffer.wrap(version.value), version.revision);
+        return new Row(
+                Key.of(version.versions.key),
+                ByteBuffer.wrap(version.value),
+                version.revision,
+                version.created,
+                version.number,
+                version.lease);
     }
 
     /** The current version of a row. */
@@ -50,10 +56,7 @@ final class SnapshotReads {
      * @throws DeclinedException if it does not
      */
     static Optional<Row> find(RowStore store, String table, Key key) {
-        if (store.directory().get(table) == null) {
-            throw store.directory().missing(table);
-        }
-        return get(store, table, key);
+        return get(store, store.directory().find(table).name, key);
     }
 
     /**
@@ -92,12 +95,14 @@ final class SnapshotReads {
         }
         WriteHistory.Pin pin = store.history().pin(revision);
         if (pin == null) {
-            throw new RejectedException(
-                    DatabaseError.COMPACTED,
-                    "revision " + revision + " is no longer kept; the oldest revision is "
-                            + store.history().floor());
+            throw new RejectedException(DatabaseError.COMPACTED, compacted(store, revision));
         }
         return new Pinned(store, pin);
+    }
+
+    static String compacted(RowStore store, long revision) {
+        return "revision " + revision + " is no longer kept; the oldest revision is "
+                + store.history().floor();
     }
 
     /** A reading that keeps its revision readable until it is closed. */
@@ -139,6 +144,13 @@ final class SnapshotReads {
                 }
             }
             return rows;
+        }
+
+        @Override
+        public long count(String table, KeyRange range) {
+            return table(table).rows(range.from().bytes(), range.to().map(Key::bytes)).values().stream()
+                    .filter(versions -> versions.rowAt(revision()) != null)
+                    .count();
         }
 
         @Override

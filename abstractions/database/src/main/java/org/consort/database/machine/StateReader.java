@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class StateReader {
 
     private static final int NONE = 0;
-    private static final int VERSION_BYTES = 2 * Long.BYTES + 1 + Integer.BYTES;
+    private static final int VERSION_BYTES = 5 * Long.BYTES + 1 + Integer.BYTES;
     private static final int TOLD_BYTES = 1 << 20;
 
     private final ByteStreamReader in;
@@ -79,6 +79,11 @@ final class StateReader {
         Table table = new Table(name, created, quota);
         in.check(tables.put(created, table) == null, "two tables with the same revision");
         store.directory().add(table);
+        for (int left = head.getInt(0, Limits.LEASES - store.leases().all().size()); left > 0; left--) {
+            Lease lease = new Lease(table, head.getLong(), head.getLong(1, Limits.MILLIS));
+            in.check(lease.id != Lease.NONE && !table.leases.containsKey(lease.id), "an invalid lease");
+            store.leases().grant(lease, natural(head));
+        }
     }
 
     private LockHold readHold(ByteReader head) {
@@ -143,6 +148,9 @@ final class StateReader {
             in.check(version.revision > floor || left == 1 && version.isRow(), "a version that should not be kept");
             bound = version.revision - 1;
             if (newer == null) {
+                in.check(
+                        version.lease == Lease.NONE || versions.table.leases.containsKey(version.lease),
+                        "a row with an unknown lease");
                 versions.head = version;
             } else {
                 newer.previous = version;
@@ -159,14 +167,19 @@ final class StateReader {
         long at = fields.getLong();
         byte kind = (byte) fields.getByte();
         long expires = natural(fields);
+        long created = natural(fields);
+        long number = natural(fields);
+        long lease = fields.getLong();
         int length = fields.getInt();
         in.check(at >= 0 && at <= bound, "versions out of order");
         in.check(kind >= RowVersion.PUT && kind <= RowVersion.EXPIRED, "a version of unknown kind");
         in.check(length >= 0 && length <= (kind == RowVersion.PUT ? Limits.VALUE_BYTES : 0), "a value is too large");
-        in.check(kind == RowVersion.PUT || expires == 0, "a deleted row that expires");
+        in.check(kind == RowVersion.PUT || expires == 0 && lease == Lease.NONE, "a deleted row that expires");
+        in.check(expires == 0 || lease == Lease.NONE, "a row with a time to live and a lease");
+        in.check(created <= at, "a row that was written before it was created");
         byte[] value = in.getRaw(length);
         taken += length;
-        return new RowVersion(versions, at, kind, value, expires);
+        return new RowVersion(versions, kind, new RowStore.Draft(value, expires, lease, at), created, number);
     }
 
     private static long natural(ByteReader fields) {

@@ -16,13 +16,13 @@ import org.consort.spi.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the state as of one revision, while the log continues. Locks and names are captured at once. Rows are read from
+ * Writes the state as of one revision, while the log continues. Locks, leases and names are captured at once. Rows are read from
  * their versions one by one, so the snapshot needs no memory of its own, except that versions are kept if their rows are
  * overwritten in the meantime. {@link StateReader} reads it.
  */
 final class StateSnapshot implements Snapshot {
 
-    static final SnapshotFormat FORMAT = new SnapshotFormat(DatabaseFactory.NAME, 0x43444231);
+    static final SnapshotFormat FORMAT = new SnapshotFormat(DatabaseFactory.NAME, 0x43444232);
 
     private final WriteHistory history;
     private final WriteHistory.Pin pin;
@@ -83,6 +83,7 @@ final class StateSnapshot implements Snapshot {
         Fields.putKey(out.fields(), rowVersions.key).putInt(versions.size());
         for (RowVersion each : versions) {
             out.fields().putLong(each.revision).putByte(each.kind).putLong(each.expires);
+            out.fields().putLong(each.created).putLong(each.number).putLong(each.lease);
             out.putBytes(each.value);
         }
     }
@@ -98,6 +99,11 @@ final class StateSnapshot implements Snapshot {
             Names.write(out, table.name);
             out.putLong(table.created);
             out.putLong(table.quota);
+            out.putInt(table.leases.size());
+            table.leases
+                    .values()
+                    .forEach(
+                            lease -> out.putLong(lease.id).putLong(lease.millis).putLong(lease.deadline));
         }
         out.putInt(state.locks().all().size());
         for (LockHold hold : state.locks().all()) {

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.consort.database.DatabaseError;
@@ -21,6 +22,9 @@ final class Table {
     final LockScopes scopes = new LockScopes();
     /** Of locks that keep nobody from writing. */
     final LockScopes turns = new LockScopes();
+
+    /** By ID. */
+    final NavigableMap<Long, Lease> leases = new TreeMap<>();
 
     private ConcurrentNavigableMap<byte[], RowVersions> versionsByKey =
             new ConcurrentSkipListMap<>(SortedRows.KEY_ORDER);
@@ -52,6 +56,21 @@ final class Table {
     /** The versions of all rows, or of those in a range. Weakly consistent: other threads see at least the rows that existed when they began. */
     NavigableMap<byte[], RowVersions> rows(byte[] from, Optional<byte[]> to) {
         return to.isPresent() ? versionsByKey.subMap(from, true, to.get(), false) : versionsByKey.tailMap(from, true);
+    }
+
+    /**
+     * The lease with this ID.
+     *
+     * @throws DeclinedException if there is none
+     */
+    Lease lease(long id) {
+        Lease lease = leases.get(id);
+        if (lease == null) {
+            throw new DeclinedException(
+                    DatabaseError.NO_SUCH_LEASE,
+                    "table '" + name + "' has no lease " + id + ": if it has expired or was revoked, grant a new one");
+        }
+        return lease;
     }
 
     RowVersions make(byte[] key) {

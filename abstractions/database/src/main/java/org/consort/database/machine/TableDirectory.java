@@ -45,6 +45,15 @@ final class TableDirectory {
         return found;
     }
 
+    /** The same, on any thread. */
+    Table find(String name) {
+        Table found = get(name);
+        if (found == null) {
+            throw missing(name);
+        }
+        return found;
+    }
+
     @Nullable
     Table lookUp(ByteBuffer name) {
         int mask = slots.length - 1;

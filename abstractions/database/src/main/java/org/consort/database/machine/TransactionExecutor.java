@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
@@ -27,87 +29,108 @@ final class TransactionExecutor {
     private final LockTable locks;
     private final Optional<LockHold> lock;
     private final long at;
-    private final Map<RowKey, Staged> staged = new TreeMap<>(BY_ROW);
-    private final List<Found> found = new ArrayList<>();
-    private long foundBytes;
+    private final NavigableMap<RowKey, Staged> staged = new TreeMap<>(BY_ROW);
+    private final Results results = new Results(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    private final RowBudget budget;
 
     /** Identifies a row. */
     private record RowKey(Table table, byte[] key) {}
 
-    /** The new content of a row; the value is null if the row is deleted. */
-    private record Staged(@Nullable RowVersions versions, byte @Nullable [] value, long expires) {}
-
     /**
-     * What a step read.
+     * A write that is not stored yet.
      *
-     * @param value null if there is no such row
+     * @param stored the row's versions, if there are any
+     * @param row the new version, which the store does not know; null if the row is deleted
      */
-    record Found(byte[] key, long revision, byte @Nullable [] value) {}
+    private record Staged(
+            @Nullable RowVersions stored, @Nullable RowVersion row) {}
+
+    /** The first rows of a range, and the number of all. */
+    record Range(List<RowVersion> rows, long count) {}
+
+    /** What the steps found; see {@link org.consort.database.CommitResult}. */
+    record Results(List<Optional<RowVersion>> rows, List<Boolean> branches, List<Range> ranges) {}
 
     TransactionExecutor(DatabaseState state, Optional<LockHold> lock, long at) {
         this.store = state.store();
         this.locks = state.locks();
         this.lock = lock.filter(hold -> hold.purpose != LockHold.Purpose.TURN);
         this.at = at;
+        this.budget = new RowBudget(store.history().floor());
     }
 
     /**
      * Executes all steps.
      *
      * @param yields whether it conflicts if another transaction has the turn for a row that it writes
-     * @return what they read
      * @throws DeclinedException if one fails; then nothing has changed
      */
-    List<Found> run(ByteReader in, boolean yields) {
-        for (int left = in.getInt(1, Transaction.MAX_STEPS); left > 0; left--) {
-            step(in);
-        }
-        in.atEnd();
+    Results run(ByteReader in, boolean yields) {
+        steps(in, 0);
         if (yields) {
             staged.keySet().forEach(TransactionExecutor::checkTurn);
         }
         checkQuotas();
-        for (Map.Entry<RowKey, Staged> entry : staged.entrySet()) {
-            write(entry.getKey(), entry.getValue());
-        }
+        checkLeases();
+        staged.forEach(this::write);
         store.publish(at);
-        return found;
+        return results;
     }
 
-    private void step(ByteReader in) {
-        int kind = in.getByte();
-        if (kind == RequestCodec.IF_HELD) {
-            locks.held(Fields.grant(in));
-            return;
+    private void steps(ByteReader in, int depth) {
+        for (int left = in.getInt(depth == 0 ? 1 : 0, Transaction.MAX_STEPS); left > 0; left--) {
+            budget.step();
+            int kind = in.getByte();
+            switch (kind) {
+                case RequestCodec.IF_HELD -> locks.held(Fields.grant(in));
+                case RequestCodec.BRANCH -> branch(in, depth + 1);
+                default -> step(kind, store.directory().find(Names.readView(in)), in);
+            }
         }
-        Table table = store.directory().find(Names.readView(in));
+        in.atEnd();
+    }
+
+    private void branch(ByteReader in, int depth) {
+        in.check(depth <= Transaction.MAX_DEPTH, "branches are nested too deeply");
+        boolean holds = Comparisons.allHold(in, store, budget);
+        ByteBuffer then = in.getBytesView(Integer.MAX_VALUE);
+        ByteBuffer otherwise = in.getBytesView(Integer.MAX_VALUE);
+        results.branches().add(holds);
+        steps(ByteReader.of(holds ? then : otherwise), depth);
+    }
+
+    private void step(int kind, Table table, ByteReader in) {
         switch (kind) {
-            case RequestCodec.IF_REVISION -> ifRevision(table, Fields.key(in, 1), in.getLong());
-            case RequestCodec.IF_VALUE -> ifValue(table, Fields.key(in, 1), in.getBytes(Limits.VALUE_BYTES));
+            case RequestCodec.IF_REVISION -> ifRevision(rowKey(table, in), in.getLong());
+            case RequestCodec.IF_VALUE -> ifValue(rowKey(table, in), in.getBytes(Limits.VALUE_BYTES));
             case RequestCodec.IF_UNCHANGED -> ifUnchanged(table, in);
-            case RequestCodec.PUT ->
-                put(
-                        new RowKey(table, Fields.key(in, 1)),
-                        in.getLong(0, Limits.MILLIS),
-                        in.getBytes(Limits.VALUE_BYTES));
-            case RequestCodec.DELETE -> delete(new RowKey(table, Fields.key(in, 1)));
-            case RequestCodec.DELETE_RANGE -> deleteRange(table, Fields.key(in, 0), Fields.rangeEnd(in));
-            case RequestCodec.ADD -> add(new RowKey(table, Fields.key(in, 1)), in.getLong(), in.getLong());
-            case RequestCodec.GET -> tell(new RowKey(table, Fields.key(in, 1)));
+            case RequestCodec.PUT -> put(rowKey(table, in), in);
+            case RequestCodec.UPDATE -> update(rowKey(table, in), in);
+            case RequestCodec.DELETE -> delete(rowKey(table, in));
+            case RequestCodec.DELETE_RANGE -> deleteRange(table, in);
+            case RequestCodec.ADD -> add(rowKey(table, in), in.getLong(), in.getLong());
+            case RequestCodec.GET -> get(rowKey(table, in));
+            case RequestCodec.SCAN -> scan(table, in);
             default -> throw new MalformedException("a step of kind " + kind);
         }
     }
 
-    private void ifRevision(Table table, byte[] key, long revision) {
-        long is = revisionOf(new RowKey(table, key));
+    private static RowKey rowKey(Table table, ByteReader in) {
+        return new RowKey(table, Fields.key(in, 1));
+    }
+
+    private void ifRevision(RowKey rowKey, long revision) {
+        RowVersion row = row(rowKey);
+        long is = row == null ? 0 : row.revision;
         if (is != revision) {
-            throw conflict(table, key, "it has revision " + is + ", not " + revision);
+            throw conflict(rowKey, "it has revision " + is + ", not " + revision);
         }
     }
 
-    private void ifValue(Table table, byte[] key, byte[] value) {
-        if (!Arrays.equals(valueOf(new RowKey(table, key)), value)) {
-            throw conflict(table, key, "it has a different value, or does not exist");
+    private void ifValue(RowKey rowKey, byte[] value) {
+        RowVersion row = row(rowKey);
+        if (row == null || !Arrays.equals(row.value, value)) {
+            throw conflict(rowKey, "it has a different value, or does not exist");
         }
     }
 
@@ -132,111 +155,141 @@ final class TransactionExecutor {
         }
     }
 
-    private void put(RowKey rowKey, long millis, byte[] value) {
-        locks.checkWrite(rowKey.table(), rowKey.key(), lock);
-        stage(rowKey, value, millis == 0 ? 0 : store.ticks() + Limits.ticks(millis));
+    private void put(RowKey rowKey, ByteReader in) {
+        long millis = in.getLong(0, Limits.MILLIS);
+        long lease = in.getLong();
+        in.check(millis == 0 || lease == Lease.NONE, "a row with a time to live and a lease");
+        long expires = millis == 0 ? 0 : store.ticks() + Limits.ticks(millis);
+        stage(rowKey, in.getBytes(Limits.VALUE_BYTES), expires, lease);
+    }
+
+    private void update(RowKey rowKey, ByteReader in) {
+        Optional<byte[]> value = in.getFlag() ? Optional.of(in.getBytes(Limits.VALUE_BYTES)) : Optional.empty();
+        OptionalLong lease = in.getFlag() ? OptionalLong.of(in.getLong()) : OptionalLong.empty();
+        // As in etcd, a missing lease is reported before a missing row.
+        if (lease.orElse(Lease.NONE) != Lease.NONE) {
+            rowKey.table().lease(lease.getAsLong());
+        }
+        RowVersion row = row(rowKey);
+        if (row == null) {
+            throw conflict(rowKey, "it does not exist, so it can't be updated");
+        }
+        stage(rowKey, value.orElse(row.value), lease.isPresent() ? 0 : row.expires, lease.orElse(row.lease));
     }
 
     private void delete(RowKey rowKey) {
         locks.checkWrite(rowKey.table(), rowKey.key(), lock);
-        stage(rowKey, null, 0);
+        staged.put(rowKey, new Staged(store.versions(rowKey.table(), rowKey.key()), null));
     }
 
-    private void deleteRange(Table table, byte[] from, Optional<byte[]> to) {
-        if (to.isPresent() && Arrays.compareUnsigned(from, to.get()) >= 0) {
-            throw new MalformedException("a range that ends before it begins");
-        }
-        List<RowKey> rows = new ArrayList<>();
-        for (RowVersions versions : table.rows(from, to).values()) {
-            if (versions.row() != null) {
-                rows.add(new RowKey(table, versions.key));
-                if (rows.size() > Transaction.MAX_RANGE_ROWS) {
-                    throw new DeclinedException(
-                            DatabaseError.LIMIT,
-                            "the range has more than " + Transaction.MAX_RANGE_ROWS
-                                    + " rows: delete them in smaller ranges");
-                }
-            }
-        }
-        // Rows that an earlier step has written.
-        for (RowKey rowKey : List.copyOf(staged.keySet())) {
-            if (rowKey.table() == table && isIn(rowKey.key(), from, to)) {
-                rows.add(rowKey);
-            }
-        }
-        rows.forEach(this::delete);
+    private void deleteRange(Table table, ByteReader in) {
+        byte[] from = Fields.key(in, 0);
+        Range range = current(table, from, Fields.rangeEnd(in, from), Integer.MAX_VALUE);
+        range.rows().forEach(row -> delete(new RowKey(table, row.versions.key)));
+        results.ranges().add(new Range(List.of(), range.count()));
     }
 
     private void add(RowKey rowKey, long delta, long least) {
-        byte[] before = valueOf(rowKey);
-        if (before != null && before.length != Long.BYTES) {
-            throw conflict(
-                    rowKey.table(), rowKey.key(), "its value has " + before.length + " bytes, so it is not a number");
+        RowVersion row = row(rowKey);
+        if (row != null && row.value.length != Long.BYTES) {
+            throw conflict(rowKey, "its value has " + row.value.length + " bytes, so it is not a number");
         }
-        long number = before == null ? 0 : ByteBuffer.wrap(before).getLong();
+        long number = row == null ? 0 : ByteBuffer.wrap(row.value).getLong();
         long sum = number + delta;
         if (((number ^ sum) & (delta ^ sum)) < 0 || sum < least) {
-            throw conflict(
-                    rowKey.table(),
-                    rowKey.key(),
-                    number + " plus " + delta + " would be less than " + least + ", or would overflow");
+            throw conflict(rowKey, number + " plus " + delta + " would be less than " + least + ", or would overflow");
         }
-        locks.checkWrite(rowKey.table(), rowKey.key(), lock);
-        stage(rowKey, ByteBuffer.allocate(Long.BYTES).putLong(0, sum).array(), expiresOf(rowKey));
-        tell(rowKey);
+        byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(0, sum).array();
+        stage(rowKey, value, row == null ? 0 : row.expires, row == null ? Lease.NONE : row.lease);
+        get(rowKey);
     }
 
-    private void tell(RowKey rowKey) {
-        byte[] value = valueOf(rowKey);
-        foundBytes += rowKey.key().length + (value == null ? 0 : value.length);
-        if (foundBytes > Transaction.MAX_BYTES) {
+    private void get(RowKey rowKey) {
+        RowVersion row = row(rowKey);
+        budget.read(rowKey.key().length + (row == null ? 0 : row.value.length));
+        results.rows().add(Optional.ofNullable(row));
+    }
+
+    private void scan(Table table, ByteReader in) {
+        byte[] from = Fields.key(in, 0);
+        Optional<byte[]> to = Fields.rangeEnd(in, from);
+        int limit = in.getInt(0, Integer.MAX_VALUE);
+        long revision = in.getLong(0, Long.MAX_VALUE);
+        Range range = revision == 0
+                ? current(table, from, to, limit)
+                : stored(table.rows(from, to).values(), readable(revision), limit);
+        range.rows().forEach(row -> budget.read(row.versions.key.length + row.value.length));
+        results.ranges().add(range);
+    }
+
+    private long readable(long revision) {
+        if (revision > store.revision()) {
             throw new DeclinedException(
-                    DatabaseError.LIMIT,
-                    "it reads more than " + Transaction.MAX_BYTES + " bytes: read the rest separately");
+                    DatabaseError.FUTURE_REVISION,
+                    "revision " + revision + " does not exist yet; the current revision is " + store.revision());
         }
-        found.add(new Found(rowKey.key(), revisionOf(rowKey), value));
-    }
-
-    private void stage(RowKey rowKey, byte @Nullable [] value, long expires) {
-        RowVersions versions = store.versions(rowKey.table(), rowKey.key());
-        staged.put(rowKey, new Staged(versions, value, expires));
-    }
-
-    private long revisionOf(RowKey rowKey) {
-        Staged here = staged.get(rowKey);
-        if (here != null) {
-            return here.value() == null ? 0 : at;
+        if (revision < store.history().floor()) {
+            throw new DeclinedException(DatabaseError.COMPACTED, SnapshotReads.compacted(store, revision));
         }
-        RowVersion row = rowOf(rowKey);
-        return row == null ? 0 : row.revision;
+        return revision;
     }
 
-    private long expiresOf(RowKey rowKey) {
-        Staged here = staged.get(rowKey);
-        if (here != null) {
-            return here.expires();
+    /** The rows of a range after the previous steps. */
+    private Range current(Table table, byte[] from, Optional<byte[]> to, int limit) {
+        Iterable<RowVersions> untouched = () -> table.rows(from, to).values().stream()
+                .filter(versions -> !staged.containsKey(new RowKey(table, versions.key)))
+                .iterator();
+        Range stored = stored(untouched, Long.MAX_VALUE, limit);
+        List<RowVersion> rows = new ArrayList<>(stored.rows());
+        for (Map.Entry<RowKey, Staged> write :
+                staged.tailMap(new RowKey(table, from)).entrySet()) {
+            if (write.getKey().table() != table || !isIn(write.getKey().key(), from, to)) {
+                break;
+            }
+            budget.visit();
+            Optional.ofNullable(write.getValue().row()).ifPresent(rows::add);
         }
-        RowVersion row = rowOf(rowKey);
-        return row == null ? 0 : row.expires;
+        long count = stored.count() + rows.size() - stored.rows().size();
+        rows.sort(Comparator.comparing(row -> row.versions.key, SortedRows.KEY_ORDER));
+        return new Range(rows.subList(0, Math.min(limit, rows.size())), count);
     }
 
-    private byte @Nullable [] valueOf(RowKey rowKey) {
-        Staged here = staged.get(rowKey);
-        if (here != null) {
-            return here.value();
+    private Range stored(Iterable<RowVersions> range, long revision, int limit) {
+        List<RowVersion> rows = new ArrayList<>();
+        long count = 0;
+        for (RowVersions versions : range) {
+            RowVersion row = budget.rowAt(versions, revision);
+            if (row != null && count++ < limit) {
+                rows.add(row);
+            }
         }
-        RowVersion row = rowOf(rowKey);
-        return row == null ? null : row.value;
+        return new Range(rows, count);
     }
 
-    private @Nullable RowVersion rowOf(RowKey rowKey) {
+    private void stage(RowKey rowKey, byte[] value, long expires, long lease) {
+        Table table = rowKey.table();
+        locks.checkWrite(table, rowKey.key(), lock);
+        if (lease != Lease.NONE) {
+            table.lease(lease);
+        }
+        RowVersions stored = store.versions(table, rowKey.key());
+        RowVersions versions = stored == null ? new RowVersions(table, rowKey.key()) : stored;
+        staged.put(rowKey, new Staged(stored, RowVersion.put(versions, new RowStore.Draft(value, expires, lease, at))));
+    }
+
+    /** The row after the previous steps; null if it does not exist. */
+    private @Nullable RowVersion row(RowKey rowKey) {
+        Staged write = staged.get(rowKey);
+        if (write != null) {
+            return write.row();
+        }
         RowVersions versions = store.versions(rowKey.table(), rowKey.key());
         return versions == null ? null : versions.row();
     }
 
     private static void checkTurn(RowKey rowKey) {
         if (rowKey.table().turns.anyHeldOver(rowKey.key(), scope -> !isWholeTable(scope))) {
-            throw conflict(rowKey.table(), rowKey.key(), "another transaction has priority");
+            throw conflict(rowKey, "another transaction has priority");
         }
     }
 
@@ -247,26 +300,46 @@ final class TransactionExecutor {
 
     private void checkQuotas() {
         Map<Table, Long> more = new TreeMap<>(Comparator.comparingLong((Table table) -> table.created));
-        staged.forEach((rowKey, here) -> {
-            long after = here.value() == null ? 0 : RowStore.bytes(rowKey.key(), here.value());
-            RowVersion row = here.versions() == null ? null : here.versions().row();
-            more.merge(rowKey.table(), after - (row == null ? 0 : row.bytes()), Long::sum);
+        staged.forEach((rowKey, write) -> {
+            RowVersion before = write.stored() == null ? null : write.stored().row();
+            long after = write.row() == null ? 0 : write.row().bytes();
+            more.merge(rowKey.table(), after - (before == null ? 0 : before.bytes()), Long::sum);
         });
         more.forEach(Table::checkQuota);
     }
 
-    private void write(RowKey rowKey, Staged here) {
-        RowVersions versions = here.versions();
-        if (here.value() != null) {
-            store.put(rowKey.table(), versions, rowKey.key(), new RowStore.Draft(here.value(), here.expires(), at));
-        } else if (versions != null && versions.row() != null) {
-            store.delete(versions, at);
+    /** One entry deletes all rows of a lease, so their number is limited. A transaction can exceed the limit once, by its steps. */
+    private void checkLeases() {
+        for (Staged write : staged.values()) {
+            RowVersion row = write.row();
+            if (row != null && row.lease != Lease.NONE) {
+                Lease lease = row.versions.table.lease(row.lease);
+                if (lease.rows.size() >= Transaction.MAX_RANGE_ROWS && !lease.rows.contains(row.versions)) {
+                    throw new DeclinedException(
+                            DatabaseError.LIMIT,
+                            "lease " + lease.id + " already has " + lease.rows.size() + " rows: use another lease");
+                }
+            }
+        }
+    }
+
+    private void write(RowKey rowKey, Staged write) {
+        RowVersion row = write.row();
+        RowVersions stored = write.stored();
+        if (row != null) {
+            store.put(rowKey.table(), stored, rowKey.key(), new RowStore.Draft(row.value, row.expires, row.lease, at));
+        } else if (stored != null && stored.row() != null) {
+            store.delete(stored, at);
         }
     }
 
     /** Whether a key is in a range. */
     static boolean isIn(byte[] key, byte[] from, Optional<byte[]> to) {
         return Arrays.compareUnsigned(from, key) <= 0 && (to.isEmpty() || Arrays.compareUnsigned(key, to.get()) < 0);
+    }
+
+    private static DeclinedException conflict(RowKey rowKey, String what) {
+        return conflict(rowKey.table(), rowKey.key(), what);
     }
 
     static DeclinedException conflict(Table table, byte[] key, String what) {

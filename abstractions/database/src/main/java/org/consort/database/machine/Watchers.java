@@ -1,15 +1,22 @@
 package org.consort.database.machine;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.consort.Outcome;
+import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
+import org.consort.spi.model.Model;
 import org.consort.spi.model.WatchCursor;
 
 /**
@@ -26,6 +33,9 @@ final class Watchers {
     /** Those that no reader has yet. */
     private final Queue<Watcher> added = new ConcurrentLinkedQueue<>();
 
+    /** Callers that wait until the watches have caught up. */
+    private final Queue<CompletableFuture<Outcome<Long>>> waiting = new ConcurrentLinkedQueue<>();
+
     private final AtomicBoolean awake = new AtomicBoolean();
     /** The earliest revision of a state that was adopted since the last callback, or {@link #OTHER_LINE}. */
     private final AtomicLong adopted = new AtomicLong(Long.MAX_VALUE);
@@ -36,8 +46,11 @@ final class Watchers {
     /** Writes up to this revision may not be those that watches were notified of. Callback thread. */
     private long begin;
 
-    private final HistoryReader current = new HistoryReader();
-    private final HistoryReader late = new HistoryReader();
+    /** The revision up to which the watches that are up to date have read. */
+    private volatile long readUpTo;
+
+    private final HistoryReader current = new HistoryReader(WriteHistory::lastDropped);
+    private final HistoryReader late = new HistoryReader(WriteHistory::lastCompacted);
 
     Watchers(LocalRegistry registry) {
         this.registry = registry;
@@ -65,9 +78,34 @@ final class Watchers {
         return all.size();
     }
 
+    /** The watches that are up to date need no write up to this revision. */
+    long readUpTo() {
+        return all.isEmpty() ? Long.MAX_VALUE : readUpTo;
+    }
+
+    /** See {@link org.consort.database.Database#watchProgress}. */
+    CompletableFuture<Outcome<Long>> progress(DatabaseStateMachine machine) {
+        CompletableFuture<Outcome<Long>> progress = machine.context().future();
+        Runnable wait = () -> {
+            waiting.add(progress);
+            wake(machine);
+        };
+        if (!machine.context().callback(wait)) {
+            progress.complete(Model.notJoined(machine.context().group()));
+        }
+        return progress;
+    }
+
+    private List<CompletableFuture<Outcome<Long>>> takeWaiting() {
+        if (waiting.isEmpty()) {
+            return List.of();
+        }
+        return Stream.generate(waiting::poll).takeWhile(Objects::nonNull).toList();
+    }
+
     /** Something was written. Costs nothing if nobody watches. */
     void wake(DatabaseStateMachine machine) {
-        if (!all.isEmpty() && !awake.get() && awake.compareAndSet(false, true)) {
+        if ((!all.isEmpty() || !waiting.isEmpty()) && !awake.get() && awake.compareAndSet(false, true)) {
             machine.context().callback(this::read);
         }
     }
@@ -88,13 +126,21 @@ final class Watchers {
 
     private void read() {
         awake.set(false);
-        registry.serving().ifPresent(machine -> {
-            DatabaseState state = machine.state();
-            if (!state.isEmptied() && !read(state.store())) {
-                // Let other callbacks run first.
-                wake(machine);
-            }
-        });
+        // Before the revision is read, so that it is not older than these calls.
+        List<CompletableFuture<Outcome<Long>>> callers = takeWaiting();
+        DatabaseStateMachine machine = registry.serving().orElseThrow();
+        DatabaseState state = machine.state();
+        long revision = state.store().revision();
+        if (state.isEmptied()) {
+            callers.forEach(
+                    caller -> caller.complete(Model.notJoined(machine.context().group())));
+        } else if (read(state.store())) {
+            callers.forEach(caller -> caller.complete(new Outcome.Done<>(Receipt.NONE, revision)));
+        } else {
+            waiting.addAll(callers);
+            // Let other callbacks run first.
+            wake(machine);
+        }
     }
 
     /** Returns false if there is more to read. */
@@ -112,7 +158,11 @@ final class Watchers {
         for (int i = 0; i < HistoryReader.AT_ONCE && !added.isEmpty(); i++) {
             Optional.ofNullable(added.poll()).ifPresent(watcher -> admit(watcher, revision));
         }
-        boolean isAtEnd = current.read(store) & late.read(store);
+        boolean isAtEnd = current.read(store);
+        if (isAtEnd) {
+            readUpTo = revision;
+        }
+        isAtEnd &= late.read(store);
         late.moveTo(current);
         return isAtEnd && added.isEmpty();
     }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * of this member shows it, when the pin is removed. So a pin costs at most one additional version of each row, however often
  * the row is written in the meantime.
  *
+ * <p>After a compaction, this member keeps the writes that its watches have not read yet. They are the first to be dropped when the
+ * history is full, so they have no effect on the floor.
+ *
  * <p>The group's thread writes, any thread reads. Each slot has the first version that an entry wrote; the others are its
  * siblings.
  */
@@ -45,15 +48,29 @@ final class WriteHistory {
     private volatile long first;
     private volatile long next;
     private volatile long floor;
+    private volatile long lastCompacted;
+    private volatile long lastDropped;
     private long bytes;
 
     WriteHistory(long floor) {
         this.floor = floor;
+        this.lastCompacted = floor;
+        this.lastDropped = floor;
     }
 
     /** The oldest revision that can be read: the history has all writes after it. */
     long floor() {
         return floor;
+    }
+
+    /** No write lies between this revision and the floor, so a watch can begin after it. */
+    long lastCompacted() {
+        return lastCompacted;
+    }
+
+    /** This member has all writes after this revision. */
+    long lastDropped() {
+        return lastDropped;
     }
 
     /** How many writes are kept. */
@@ -77,19 +94,36 @@ final class WriteHistory {
         long more = bytesOf(commit);
         commitBytes[(int) at & MASK] = more;
         bytes += more;
-        while (bytes > Limits.HISTORY_BYTES) {
+        // Without the first one, so that a huge write does not evict itself before the watches have read it.
+        while (bytes - commitBytes[(int) first & MASK] > Limits.HISTORY_BYTES) {
             dropFirst();
         }
         forgetRetained(FORGOTTEN_AT_ONCE);
     }
 
-    /** Drops the writes up to a revision. Group's thread. */
+    /** Raises the floor. {@link #release} drops the writes. Group's thread. */
     void compact(long revision) {
-        while (first < next && slot(first).revision <= revision) {
-            dropFirst();
+        long kept = indexAfter(revision, next);
+        if (kept > first) {
+            lastCompacted = Math.max(lastCompacted, slot(kept - 1).revision);
         }
         floor = Math.max(floor, revision);
         forgetRetained(FORGOTTEN_AT_ONCE);
+    }
+
+    /** Drops the compacted writes up to a revision, which the watches have read. Group's thread. */
+    void release(long read) {
+        while (lastDropped < lastCompacted && slot(first).revision <= read) {
+            dropFirst();
+        }
+    }
+
+    /** Drops all writes, because a table was dropped at this revision. Group's thread. */
+    void clear(long at) {
+        compact(at);
+        release(at);
+        lastCompacted = at;
+        lastDropped = at;
     }
 
     /**
@@ -121,13 +155,18 @@ final class WriteHistory {
     }
 
     /**
-     * The first write after a revision; null if there is none. The result is reliable only if {@link #floor} is not greater
-     * than the given revision after the call. Its siblings are reliable only while the floor is less than its own revision.
+     * The first write after a revision; null if there is none. The result is reliable only if {@link #lastDropped} is not greater
+     * than the given revision after the call. Its siblings are reliable only while that is less than its own revision.
      */
     @Nullable
     RowVersion after(long revision) {
-        long low = first;
         long end = next;
+        long found = indexAfter(revision, end);
+        return found < end ? ring.get((int) found & MASK) : null;
+    }
+
+    private long indexAfter(long revision, long end) {
+        long low = first;
         long high = end;
         while (low < high) {
             long middle = low + (high - low) / 2;
@@ -139,7 +178,7 @@ final class WriteHistory {
                 high = middle;
             }
         }
-        return low < end ? ring.get((int) low & MASK) : null;
+        return low;
     }
 
     private RowVersion slot(long at) {
@@ -157,7 +196,9 @@ final class WriteHistory {
 
     private void dropFirst() {
         RowVersion commit = slot(first);
-        floor = commit.revision;
+        floor = Math.max(floor, commit.revision);
+        lastCompacted = Math.max(lastCompacted, commit.revision);
+        lastDropped = commit.revision;
         ring.set((int) first & MASK, null);
         long at = first;
         first = at + 1;

@@ -91,7 +91,7 @@ class BadInputTest {
             session.put("seats", Key.of("l"), new byte[Transaction.MAX_VALUE_BYTES + 1]);
             return 0;
         })));
-        assertTrue(reply.toString().contains("exceeds the limit of 1048576"), reply.toString());
+        assertTrue(reply.toString().contains("exceeds the limit of 1572864"), reply.toString());
         assertEquals(0, database.tables().get("seats").rows());
     }
 

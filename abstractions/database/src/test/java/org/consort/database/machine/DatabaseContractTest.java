@@ -2,16 +2,20 @@ package org.consort.database.machine;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.database.Comparison;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
+import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
@@ -30,7 +34,7 @@ class DatabaseContractTest extends HandoverContract {
     protected boolean register(Object api, Consumer<String> heard) {
         ((Database) api).watch(Watch.of("t1", KeyRange.all()), new WatchListener() {
             @Override
-            public void changed(long revision, java.util.List<org.consort.database.RowEvent> events) {
+            public void changed(long revision, List<RowEvent> events) {
                 heard.accept(revision + " " + events);
             }
 
@@ -54,8 +58,8 @@ class DatabaseContractTest extends HandoverContract {
         // Locks that contract entries ask for have these as their numbers.
         LockHandle grant = new LockHandle(random.between(2, 60), new Receipt(1, random.between(2, 60)));
         LockHold.Purpose purpose = LockHold.Purpose.of(random.below(3));
-        return switch (random.below(16)) {
-            case 0, 1, 2 -> RequestCodec.create(table, random.between(500, 5_000));
+        return switch (random.below(26)) {
+            case 0, 1, 2, 17, 18 -> RequestCodec.create(table, random.between(500, 5_000));
             case 3 -> RequestCodec.putIf(table, key, random.below(2) == 0 ? 0 : random.below(60), value);
             case 4 -> RequestCodec.delete(table, key);
             case 5 ->
@@ -78,7 +82,27 @@ class DatabaseContractTest extends HandoverContract {
             case 9 -> RequestCodec.tick(random.between(1, 12));
             case 10 -> random.chance(0.2) ? RequestCodec.drop(table) : RequestCodec.compact(random.below(40));
             case 11 -> ByteBuffer.wrap(value);
+            case 12, 13 -> RequestCodec.grantLease(table, random.below(3), Duration.ofMillis(random.between(1, 500)));
+            case 14 ->
+                RequestCodec.lease(
+                        random.chance(0.5) ? RequestCodec.RENEW_LEASE : RequestCodec.REVOKE_LEASE,
+                        table,
+                        random.below(3));
+            case 15, 16 -> branch(table, key, value, random.below(3));
             default -> RequestCodec.put(table, key, value);
         };
+    }
+
+    private static ByteBuffer branch(String table, Key key, byte[] value, long lease) {
+        Transaction.Builder then = Transaction.builder().putWithLease(table, key, value, lease);
+        Transaction.Builder otherwise =
+                Transaction.builder().update(table, key, Optional.empty(), OptionalLong.of(lease));
+        List<Comparison> isNew = List.of(Comparison.of(table, key).version(Comparison.Operator.LESS, 2));
+        return RequestCodec.transaction(
+                RequestCodec.TRANSACTION,
+                Transaction.builder()
+                        .branch(isNew, then, otherwise)
+                        .scan(table, KeyRange.all(), 3)
+                        .build());
     }
 }

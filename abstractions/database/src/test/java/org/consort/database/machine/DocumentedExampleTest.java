@@ -45,7 +45,7 @@ class DocumentedExampleTest {
                 Optional.of(DatabaseError.LOCKED),
                 cluster.settled(Outcome.of(there.sell("B1", "bob", 0))).rejection());
         cluster.settled(here.sellReserved(grant, "B1", "ann"));
-        cluster.tick(302);
+        cluster.tick(303);
         assertEquals(
                 Optional.of(DatabaseError.STALE_TOKEN),
                 cluster.settled(Outcome.of(here.sellReserved(grant, "B2", "ann")))

@@ -138,7 +138,7 @@ class LockTableTest {
         cluster.tick(3);
         assertFalse(next.isDone());
         cluster.settled(a.renew(grant, Duration.ofMillis(300)));
-        cluster.tick(3);
+        cluster.tick(4);
         assertFalse(next.isDone(), "the lease was renewed");
         cluster.tick(1);
         assertTrue(next.join().isDone());
@@ -152,7 +152,7 @@ class LockTableTest {
         var now = cluster.settled(Outcome.of(b.lock(LockRequest.shared("t", X).timeout(Duration.ZERO))));
         assertEquals(Optional.of(DatabaseError.LOCKED), now.rejection());
         var soon = Outcome.of(b.lock(LockRequest.shared("t", X).timeout(Duration.ofMillis(100))));
-        cluster.tick(3);
+        cluster.tick(4);
         assertEquals(Optional.of(DatabaseError.TIMED_OUT), soon.join().rejection());
     }
 
@@ -342,7 +342,7 @@ class LockTableTest {
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),
                 cluster.settled(Outcome.of(joiner.put("t", X, new byte[1]))).rejection());
-        cluster.tick(11);
+        cluster.tick(12);
         assertTrue(next.join().isDone());
         assertEquals(
                 Optional.of(DatabaseError.LOCKED),

@@ -106,7 +106,8 @@ class TablesTest {
     @Test
     void what_is_too_large_or_no_name_is_said_at_once() {
         assertThrows(
-                IllegalArgumentException.class, () -> Outcome.of(a.put("t", Key.of("k"), new byte[(1 << 20) + 1])));
+                IllegalArgumentException.class,
+                () -> Outcome.of(a.put("t", Key.of("k"), new byte[Transaction.MAX_VALUE_BYTES + 1])));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(a.put("t", Key.FIRST, new byte[1])));
         assertThrows(IllegalArgumentException.class, () -> Outcome.of(a.put("no name", Key.of("k"), new byte[1])));
         assertThrows(IllegalArgumentException.class, () -> Key.of(new byte[1025]));
@@ -356,7 +357,7 @@ class TablesTest {
         cluster.settled(a.submit(Transaction.builder()
                 .put("t", Key.of("k"), bytes("v"), Duration.ofMillis(250))
                 .build()));
-        cluster.tick(3);
+        cluster.tick(4);
         assertTrue(a.get("t", Key.of("k")).isPresent(), "expired too soon");
         cluster.tick(1);
         assertFalse(b.get("t", Key.of("k")).isPresent(), "did not expire");
@@ -376,7 +377,7 @@ class TablesTest {
                 .build()));
         cluster.tick(2);
         cluster.crash(0);
-        cluster.tick(2);
+        cluster.tick(3);
         assertFalse(b.get("t", Key.of("k")).isPresent());
     }
 
@@ -430,7 +431,7 @@ class TablesTest {
         joiner.watch(Watch.from(first, "t", KeyRange.all()), heard);
         cluster.settle();
         assertEquals(List.of("PUT k1", "PUT k1", "PUT e", "PUT f"), heard.all);
-        cluster.tick(4);
+        cluster.tick(5);
         assertFalse(joiner.get("t", Key.of("e")).isPresent());
     }
 
@@ -443,7 +444,7 @@ class TablesTest {
                             table(),
                             table().versions(bytes("k")),
                             bytes("k"),
-                            new RowStore.Draft(new byte[64_000], 0, 10_000 + i));
+                            new RowStore.Draft(new byte[64_000], 0, Lease.NONE, 10_000 + i));
             store().publish(10_000 + i);
         }
         assertTrue(a.oldestRevision() > first);

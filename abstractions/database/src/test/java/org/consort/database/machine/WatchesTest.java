@@ -170,6 +170,41 @@ class WatchesTest {
         }
     }
 
+    @Test
+    void a_compaction_does_not_overtake_a_watch_that_was_up_to_date() {
+        Noted noted = new Noted(new ArrayList<>());
+        database.watch(Watch.of("t", KeyRange.all()), noted);
+        node.settle();
+
+        long first = put("a");
+        long second = put("a");
+        apply(RequestCodec.compact(second));
+        node.settle();
+        long third = put("b");
+
+        assertEquals(List.of("changed " + first, "changed " + second), noted.heard());
+        assertEquals(second, database.oldestRevision());
+        assertEquals("1", database.statistics().get("database.history.writes"), "only " + third + " is left");
+    }
+
+    @Test
+    void a_watch_begins_before_the_compacted_revision_if_no_write_lies_between() {
+        long dropped = put("a");
+        index += 5;
+        long kept = put("a");
+        apply(RequestCodec.compact(kept - 1));
+        Noted noted = new Noted(new ArrayList<>());
+
+        database.watch(Watch.from(dropped + 1, "t", KeyRange.all()), noted);
+        node.settle();
+        database.watch(Watch.from(dropped, "t", KeyRange.all()), noted);
+        node.settle();
+
+        assertEquals(
+                List.of("changed " + kept, "compacted " + (dropped - 1) + " " + (kept - 1), "changed " + kept),
+                noted.heard());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void a_watch_reports_that_the_state_of_another_line_took_over_whatever_its_revision(int writes) throws IOException {

@@ -61,6 +61,11 @@ public interface Application {
             return node.process().runs();
         }
 
+        /** The simulator's time, which is the same for all processes. */
+        public long nowNanos() {
+            return node.process().context().clock.nowNanos();
+        }
+
         /** Runs a task on the application's thread. */
         public void after(long delayMillis, Runnable task) {
             thread.postAfter(delayMillis * VirtualClock.MILLI, task);

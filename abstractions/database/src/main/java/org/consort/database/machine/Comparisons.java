@@ -1,0 +1,78 @@
+package org.consort.database.machine;
+
+import java.util.Arrays;
+import java.util.Optional;
+import org.consort.database.Comparison.Field;
+import org.consort.database.Comparison.Operator;
+import org.consort.database.Transaction;
+import org.consort.models.Names;
+import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
+import org.jspecify.annotations.Nullable;
+
+/** Evaluates the conditions of a branch against the stored rows, which are those before the transaction. */
+final class Comparisons {
+
+    private static final Field[] FIELDS = Field.values();
+    private static final Operator[] OPERATORS = Operator.values();
+
+    private Comparisons() {}
+
+    /** Reads a list of comparisons, and returns whether all of them hold. */
+    static boolean allHold(ByteReader in, RowStore store, RowBudget budget) {
+        boolean holds = true;
+        for (int left = in.getInt(0, Transaction.MAX_STEPS); left > 0; left--) {
+            budget.step();
+            holds &= holds(in, store.directory().find(Names.readView(in)), budget);
+        }
+        return holds;
+    }
+
+    private static boolean holds(ByteReader in, Table table, RowBudget budget) {
+        byte[] from = Fields.key(in, 0);
+        Optional<byte[]> to = Fields.rangeEnd(in, from);
+        Field field = constant(in, FIELDS);
+        Operator operator = constant(in, OPERATORS);
+        long number = in.getLong();
+        byte[] value = in.getBytes(Limits.VALUE_BYTES);
+        boolean isEmpty = true;
+        for (RowVersions versions : table.rows(from, to).values()) {
+            @Nullable RowVersion row = budget.rowAt(versions, Long.MAX_VALUE);
+            if (row != null) {
+
+                isEmpty = false;
+                if (!accepts(operator, compare(row, field, number, value))) {
+                    return false;
+                }
+            }
+        }
+        return !isEmpty || field != Field.VALUE && accepts(operator, Long.compare(0, number));
+    }
+
+    private static int compare(RowVersion row, Field field, long number, byte[] value) {
+        return switch (field) {
+            case REVISION -> Long.compare(row.revision, number);
+            case CREATE_REVISION -> Long.compare(row.created, number);
+            case VERSION -> Long.compare(row.number, number);
+            case LEASE -> Long.compare(row.lease, number);
+            case VALUE -> Arrays.compareUnsigned(row.value, value);
+        };
+    }
+
+    private static boolean accepts(Operator operator, int order) {
+        return switch (operator) {
+            case EQUAL -> order == 0;
+            case NOT_EQUAL -> order != 0;
+            case LESS -> order < 0;
+            case GREATER -> order > 0;
+        };
+    }
+
+    private static <E> E constant(ByteReader in, E[] all) {
+        int ordinal = in.getByte();
+        if (ordinal >= all.length) {
+            throw new MalformedException("a comparison of kind " + ordinal);
+        }
+        return all[ordinal];
+    }
+}

@@ -1,0 +1,239 @@
+package org.consort.database.machine;
+
+import static org.consort.database.Comparison.Operator.EQUAL;
+import static org.consort.database.Comparison.Operator.GREATER;
+import static org.consort.database.Comparison.Operator.LESS;
+import static org.consort.database.Comparison.Operator.NOT_EQUAL;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.consort.Outcome;
+import org.consort.database.CommitResult;
+import org.consort.database.Comparison;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.RangeResult;
+import org.consort.database.Row;
+import org.consort.database.Transaction;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Branches, scans, and the metadata of rows. */
+class BranchesTest {
+
+    private static final String T = "t";
+    private static final Key A = Key.of("a");
+    private static final Key B = Key.of("b");
+    private static final Key C = Key.of("c");
+    private static final byte[] ONE = {1};
+    private static final byte[] TWO = {2};
+
+    private final Cluster cluster = new Cluster(2);
+    private final Database database = cluster.at(0);
+
+    @BeforeEach
+    void create_a_table() {
+        cluster.settled(database.create(T));
+    }
+
+    @Test
+    void a_row_knows_its_creation_and_version_until_it_is_deleted() {
+        long created = cluster.settled(database.put(T, A, ONE));
+        long written = run(Transaction.builder().put(T, A, ONE).put(T, A, TWO)).revision();
+        cluster.settled(database.compact(written));
+        cluster.join();
+        cluster.settle();
+        assertEquals(
+                Optional.of(new Row(A, ByteBuffer.wrap(TWO), written, created, 2, 0)),
+                cluster.at(2).get(T, A));
+
+        cluster.settled(database.delete(T, A));
+        long again = cluster.settled(database.put(T, A, ONE));
+
+        assertEquals(Optional.of(new Row(A, ByteBuffer.wrap(ONE), again)), database.get(T, A));
+    }
+
+    @Test
+    void of_many_concurrent_writers_one_takes_the_first_part_and_none_is_rejected() {
+        Transaction claim = Transaction.builder()
+                .branch(
+                        List.of(Comparison.of(T, A).version(EQUAL, 0)),
+                        Transaction.builder().put(T, A, ONE),
+                        Transaction.builder().get(T, A))
+                .build();
+        List<CompletableFuture<CommitResult>> all = IntStream.range(0, 32)
+                .mapToObj(i -> cluster.at(i % 2).submit(claim))
+                .toList();
+        List<CommitResult> results = all.stream().map(cluster::settled).toList();
+
+        assertEquals(
+                1, results.stream().filter(result -> result.branches().get(0)).count());
+        assertEquals(
+                31,
+                results.stream()
+                        .filter(result -> result.rows().equals(List.of(database.get(T, A))))
+                        .count());
+        results.forEach(result -> assertEquals(database.revision(), result.databaseRevision()));
+    }
+
+    @Test
+    void a_condition_must_hold_for_every_row_of_its_range() {
+        long first = cluster.settled(database.put(T, A, ONE));
+        long second = run(Transaction.builder().put(T, A, ONE).put(T, B, new byte[] {-1}))
+                .revision();
+        Comparison.Builder all = Comparison.of(T, KeyRange.all());
+
+        assertTrue(holds(all.revision(EQUAL, second)));
+        assertTrue(holds(all.createRevision(GREATER, first - 1)));
+        assertFalse(holds(all.createRevision(GREATER, first)));
+        assertFalse(holds(all.version(LESS, 2)));
+        assertTrue(holds(all.lease(NOT_EQUAL, 7)));
+        assertTrue(holds(all.value(GREATER, new byte[] {0})), "bytes are unsigned");
+    }
+
+    @Test
+    void a_missing_row_has_zeros_but_no_value() {
+        assertTrue(holds(Comparison.of(T, A).createRevision(EQUAL, 0)));
+        assertTrue(holds(Comparison.of(T, A).version(LESS, 1)));
+        assertFalse(holds(Comparison.of(T, A).value(EQUAL, new byte[0])));
+        assertFalse(holds(Comparison.of(T, A).value(NOT_EQUAL, ONE)));
+    }
+
+    @Test
+    void nested_conditions_see_the_rows_before_the_transaction() {
+        List<Comparison> isAbsent = List.of(Comparison.of(T, A).version(EQUAL, 0));
+        List<Comparison> exists = List.of(Comparison.of(T, B).version(GREATER, 0));
+        Transaction.Builder inner = Transaction.builder()
+                .put(T, A, ONE)
+                .branch(isAbsent, Transaction.builder().put(T, C, ONE), Transaction.builder());
+
+        CommitResult result =
+                run(Transaction.builder().branch(exists, Transaction.builder().put(T, B, ONE), inner));
+
+        assertEquals(List.of(false, true), result.branches());
+        assertEquals(
+                List.of(A, C),
+                keys(run(Transaction.builder().scan(T, KeyRange.all(), 9))
+                        .ranges()
+                        .get(0)));
+    }
+
+    @Test
+    void scans_and_deletions_see_the_previous_steps() {
+        long before = run(Transaction.builder().put(T, A, ONE).put(T, C, ONE).put(T, Key.of("d"), ONE))
+                .revision();
+
+        List<RangeResult> ranges = run(Transaction.builder()
+                        .delete(T, A)
+                        .put(T, B, TWO)
+                        .put(T, C, TWO)
+                        .scan(T, KeyRange.all(), 2)
+                        .delete(T, KeyRange.of("a", "d"))
+                        .scan(T, KeyRange.all(), 0)
+                        .scanAt(before, T, KeyRange.all(), 1))
+                .ranges();
+
+        assertEquals(
+                List.of(3L, 2L, 1L, 3L), ranges.stream().map(RangeResult::count).toList());
+        assertEquals(
+                List.of(List.of(B, C), List.of(), List.of(), List.of(A)),
+                ranges.stream().map(BranchesTest::keys).toList());
+        try (DatabaseSnapshot earlier = database.snapshotAt(before)) {
+            assertEquals(3, earlier.count(T, KeyRange.all()));
+        }
+    }
+
+    @Test
+    void a_step_that_fails_in_a_branch_changes_nothing() {
+        long first = cluster.settled(database.put(T, C, ONE));
+        long last = cluster.settled(database.put(T, C, ONE));
+        cluster.settled(database.compact(last));
+
+        assertRejected(
+                DatabaseError.CONFLICT, Transaction.builder().update(T, B, Optional.empty(), OptionalLong.empty()));
+        assertRejected(DatabaseError.COMPACTED, Transaction.builder().scanAt(first, T, KeyRange.all(), 1));
+        assertRejected(DatabaseError.FUTURE_REVISION, Transaction.builder().scanAt(last + 1, T, KeyRange.all(), 1));
+        assertRejected(DatabaseError.NO_SUCH_LEASE, Transaction.builder().putWithLease(T, B, ONE, 7));
+    }
+
+    @Test
+    void branches_count_towards_the_limits() {
+        Transaction.Builder deep = Transaction.builder();
+        Transaction.Builder wide = Transaction.builder();
+        for (int depth = 0; depth < Transaction.MAX_DEPTH; depth++) {
+            deep = Transaction.builder().branch(List.of(), deep, Transaction.builder());
+            wide = Transaction.builder().branch(List.of(), wide, wide);
+        }
+
+        assertEquals(Transaction.MAX_DEPTH, run(deep).branches().size());
+        assertThrows(
+                IllegalArgumentException.class,
+                Transaction.builder().branch(List.of(), deep, Transaction.builder())::build);
+        assertThrows(IllegalArgumentException.class, wide::build);
+    }
+
+    @Test
+    void the_rows_that_a_transaction_visits_are_limited() {
+        Transaction.Builder rows = Transaction.builder();
+        IntStream.range(0, 512).forEach(i -> rows.put(T, Key.of(i), ONE));
+        run(rows);
+        Transaction.Builder scans = Transaction.builder();
+        IntStream.rangeClosed(0, Transaction.MAX_RANGE_ROWS / 512).forEach(i -> scans.scan(T, KeyRange.all(), 0));
+
+        assertRejected(DatabaseError.LIMIT, scans);
+    }
+
+    @Test
+    void the_deleted_rows_that_a_transaction_passes_are_limited_until_they_are_compacted() {
+        Transaction.Builder rows = Transaction.builder();
+        IntStream.range(0, 2048).forEach(i -> rows.put(T, Key.of(i), ONE));
+        run(rows);
+        run(Transaction.builder().delete(T, KeyRange.all()));
+        Transaction.Builder scans = Transaction.builder();
+        IntStream.rangeClosed(0, 1024).forEach(i -> scans.scan(T, KeyRange.all(), 0));
+
+        assertRejected(DatabaseError.LIMIT, scans);
+        // A member keeps the rows for its snapshot, but must decide as the others do.
+        try (DatabaseSnapshot held = database.snapshotAt(database.revision() - 1)) {
+            cluster.settled(database.compact(database.revision()));
+            assertEquals(1025, run(scans).ranges().size());
+            assertEquals(2048, held.count(T, KeyRange.all()));
+        }
+    }
+
+    private void assertRejected(DatabaseError error, Transaction.Builder failing) {
+        Transaction whole = Transaction.builder()
+                .put(T, A, ONE)
+                .branch(List.of(), failing, Transaction.builder())
+                .build();
+        assertEquals(
+                Optional.of(error),
+                cluster.settled(Outcome.of(database.submit(whole))).rejection());
+        assertEquals(Optional.empty(), database.get(T, A));
+    }
+
+    private boolean holds(Comparison condition) {
+        return run(Transaction.builder().branch(List.of(condition), Transaction.builder(), Transaction.builder()))
+                .branches()
+                .get(0);
+    }
+
+    private CommitResult run(Transaction.Builder steps) {
+        return cluster.settled(database.submit(steps.build()));
+    }
+
+    private static List<Key> keys(RangeResult range) {
+        return range.rows().stream().map(Row::key).toList();
+    }
+}
