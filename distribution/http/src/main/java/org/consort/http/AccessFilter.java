@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.consort.spi.Role;
+import org.consort.spi.TokenFile;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.servlet.context.ServletContextHelper;
 import org.osgi.service.servlet.whiteboard.Preprocessor;
@@ -137,7 +139,7 @@ final class AccessFilter implements Preprocessor {
     }
 
     private Optional<TokenFile.Client> client(@Nullable String authorization) {
-        return authorization == null ? Optional.empty() : tokens.client(authorization);
+        return authorization == null ? Optional.empty() : tokens.clientOfHeader(authorization);
     }
 
     /** The host name in a {@code Host} header, without the port. */

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.feature.FeatureReader;
+import org.consort.spi.Role;
 
 /** A request, as the handlers of routes see it. Its body has arrived, unless the route is an upload. Used by one thread at a time. */
 final class ApiRequest {

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import org.consort.Group;
 import org.consort.feature.FeatureReader;
+import org.consort.spi.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -59,7 +59,7 @@ final class DatabaseHandlers {
     }
 
     private static ApiResponse create(ApiRequest request) throws InterruptedException {
-        protectJobs(request, request.variable("table"));
+        protect(request, request.variable("table"));
         long quota = request.fields().numberIf("quotaBytes").orElse(TableInfo.DEFAULT_QUOTA_BYTES);
         Database database = request.model(Database.class);
         return acked(Outcomes.done(request, () -> database.create(request.variable("table"), quota)));
@@ -71,7 +71,7 @@ final class DatabaseHandlers {
 
     private static ApiResponse get(ApiRequest request) throws InterruptedException {
         Key key = key(request);
-        protectJobs(request, request.variable("table"));
+        protect(request, request.variable("table"));
         return reading(request, reading -> {
             Row row = reading.get(request.variable("table"), key)
                     .orElseThrow(() -> new Problem(Problem.NOT_FOUND, "no-such-row", "no row '" + key + "'")
@@ -86,7 +86,7 @@ final class DatabaseHandlers {
             throw Query.wrong("limit", "must be from 1 to " + MOST_ROWS);
         }
         KeyRange range = request.ask(() -> range(request.query()));
-        protectJobs(request, request.variable("table"));
+        protect(request, request.variable("table"));
         return reading(request, reading -> {
             List<Row> rows = reading.scan(request.variable("table"), range, (int) limit);
             Map<String, Object> facts = new LinkedHashMap<>();
@@ -145,16 +145,27 @@ final class DatabaseHandlers {
         return acked(Outcomes.done(request, () -> database.delete(request.variable("table"), key)));
     }
 
-    /** The scheduler's rows contain commands that members will run, and their environment variables, so access requires a token. So do locks, which stop it. */
-    private static void protectJobs(ApiRequest request, String table) {
+    /**
+     * The scheduler's rows contain commands that members will run, and their environment variables, so access requires a token. So do locks, which stop it.
+     * So do the users of the etcd front end, and a table that has such users, whose permissions this API would bypass.
+     */
+    private static void protect(ApiRequest request, String table) {
         if (table.startsWith("scheduler.")) {
             request.wantToken(JobHandlers.COMMANDS);
+        } else if (table.startsWith("etcd.") || hasEtcdUsers(request, table)) {
+            request.wantToken("table '" + table + "' is protected by the users of the etcd front end");
         }
+    }
+
+    private static boolean hasEtcdUsers(ApiRequest request, String table) {
+        Database database = request.model(Database.class);
+        return Outcomes.now(request, () -> database.get("etcd.auth", Key.of(table)))
+                .isPresent();
     }
 
     /** A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID twice. */
     static void protectWrite(ApiRequest request, String table) {
-        protectJobs(request, table);
+        protect(request, table);
         if (table.startsWith("objects.")) {
             request.wantToken("table '" + table + "' belongs to the locks, counters and queues of applications");
         }

@@ -11,6 +11,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.spi.Role;
 
 /** Groups, their stacks, and messages to them. */
 final class GroupHandlers {

@@ -47,11 +47,18 @@ final class GroupTracker {
     private Problem missing(String name) {
         List<String> nearest =
                 NameSuggestions.to(name, groups.stream().map(Group::name).toList());
-        String offer = nearest.isEmpty()
-                ? "this node is not in any group: 'consort status' shows why"
-                : "closest match: '" + nearest.get(0) + "'";
-        Problem problem =
-                new Problem(Problem.NOT_FOUND, "no-such-group", "no group '" + name + "' on this node; " + offer);
-        return nearest.isEmpty() ? problem : problem.with("nearest", nearest.get(0));
+        if (nearest.isEmpty()) {
+            // This is also the case for a moment after a start.
+            return new Problem(
+                            Problem.UNAVAILABLE,
+                            "no-groups",
+                            "this node is not in any group yet: try again; 'consort status' shows why")
+                    .later();
+        }
+        return new Problem(
+                        Problem.NOT_FOUND,
+                        "no-such-group",
+                        "no group '" + name + "' on this node; closest match: '" + nearest.get(0) + "'")
+                .with("nearest", nearest.get(0));
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import org.consort.spi.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.spi.Role;
 
 /**
  * An operation of the HTTP API.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.consort.spi.NameSuggestions;
+import org.consort.spi.Role;
 
 /** All operations of the HTTP API. To add another model, add its handlers here, and its operations to {@code docs/openapi.yaml}. */
 final class Routes {

@@ -11,6 +11,7 @@ import org.apache.felix.http.jetty.ConnectorFactory;
 import org.consort.Group;
 import org.consort.feature.FeatureReader;
 import org.consort.scheduler.Scheduler;
+import org.consort.spi.TokenFile;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -23,6 +24,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.servlet.whiteboard.Preprocessor;
+import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP API of this node, configured by {@code org.consort.http}: a servlet that answers requests, and an access filter that checks them before
@@ -62,7 +64,10 @@ public final class Server {
         this.connections = new ConnectionLimit(settings.bounds().connections());
         this.filter = new AccessFilter(
                 settings,
-                TokenFile.read(InitialToken.in(InitialToken.place(settings, bundles))),
+                TokenFile.read(
+                        InitialToken.in(InitialToken.place(settings, bundles)),
+                        "org.consort.http",
+                        LoggerFactory.getLogger(Server.class)::error),
                 audit,
                 connections::admitted);
         this.servlet = new ApiServlet(settings.bounds(), audit);

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.consort.spi.Role;
+import org.consort.spi.TokenFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,7 +99,7 @@ class AccessFilterTest {
         Path file = settings.credentials().isPresent()
                 ? settings.credentials().get()
                 : credentials("rw-------", "ann = " + TOKEN);
-        return new AccessFilter(settings, TokenFile.read(file), audit, request -> {});
+        return new AccessFilter(settings, TokenFile.read(file, "org.consort.http", error -> {}), audit, request -> {});
     }
 
     private Path credentials(String permissions, String line) throws Exception {
@@ -194,7 +196,10 @@ class AccessFilterTest {
 
         Path misspelt = credentials("rw-------", "ann:raed = " + TOKEN);
         assertSays(
-                "[read, write, operate]", assertThrows(IllegalArgumentException.class, () -> TokenFile.read(misspelt)));
+                "[read, write, operate]",
+                assertThrows(
+                        IllegalArgumentException.class,
+                        () -> TokenFile.read(misspelt, "org.consort.http", error -> {})));
     }
 
     @Test
@@ -228,9 +233,15 @@ class AccessFilterTest {
     @Test
     void a_file_that_others_can_read_and_a_short_token_are_refused() throws Exception {
         Path open = credentials("rw-r--r--", "a = " + TOKEN);
-        assertSays("chmod 600", assertThrows(IllegalArgumentException.class, () -> TokenFile.read(open)));
+        assertSays(
+                "chmod 600",
+                assertThrows(
+                        IllegalArgumentException.class, () -> TokenFile.read(open, "org.consort.http", error -> {})));
         Path brief = credentials("rw-------", "a = 1234");
-        assertSays("openssl rand", assertThrows(IllegalArgumentException.class, () -> TokenFile.read(brief)));
+        assertSays(
+                "openssl rand",
+                assertThrows(
+                        IllegalArgumentException.class, () -> TokenFile.read(brief, "org.consort.http", error -> {})));
     }
 
     @Test

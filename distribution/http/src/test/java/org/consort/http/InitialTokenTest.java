@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import org.consort.spi.TokenFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,15 +22,16 @@ class InitialTokenTest {
     void the_first_start_makes_a_token_that_only_its_owner_reads_and_the_next_keeps_it() throws Exception {
         Path file = folder.resolve("tokens");
 
-        TokenFile tokens = TokenFile.read(InitialToken.in(file));
+        TokenFile tokens = TokenFile.read(InitialToken.in(file), "org.consort.http", error -> {});
         String made = Files.readString(file);
         InitialToken.in(file);
 
         assertEquals(made, Files.readString(file));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         String token = made.substring(made.indexOf('=') + 1).trim();
-        assertEquals(Optional.of("first"), tokens.client("Bearer " + token).map(TokenFile.Client::name));
-        assertEquals(Optional.empty(), tokens.client("Bearer first"));
+        assertEquals(
+                Optional.of("first"), tokens.clientOfHeader("Bearer " + token).map(TokenFile.Client::name));
+        assertEquals(Optional.empty(), tokens.clientOfHeader("Bearer first"));
     }
 
     @Test

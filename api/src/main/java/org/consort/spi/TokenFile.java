@@ -1,4 +1,4 @@
-package org.consort.http;
+package org.consort.spi;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,20 +11,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.consort.spi.PrivateFile;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 
 /**
  * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all rights. Only their digests are kept in
  * memory. Thread-safe.
  */
-final class TokenFile {
+public final class TokenFile {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
     private static final int LEAST_CHARACTERS = 32;
 
     private final Path file;
+    private final String owner;
+    private final Consumer<String> errors;
     private volatile Content content;
 
     /**
@@ -37,20 +36,24 @@ final class TokenFile {
     private record Token(Client client, byte[] digest) {}
 
     /** Who shows a token, and what it may do. */
-    record Client(String name, Role role) {}
+    public record Client(String name, Role role) {}
 
-    private TokenFile(Path file) {
+    private TokenFile(Path file, String owner, Consumer<String> errors) {
         this.file = file;
-        this.content = new Content(version(file), parse(file));
+        this.owner = owner;
+        this.errors = errors;
+        this.content = new Content(version(file), parse());
     }
 
     /**
      * Reads a file. It is read again whenever it has changed.
      *
+     * @param owner the configuration that names the file, for messages
+     * @param errors gets a message when a change makes the file invalid
      * @throws IllegalArgumentException if it does not exist, other users can read it, or a line is invalid; the message contains no token
      */
-    static TokenFile read(Path file) {
-        return new TokenFile(file);
+    public static TokenFile read(Path file, String owner, Consumer<String> errors) {
+        return new TokenFile(file, owner, errors);
     }
 
     /** The current tokens. An invalid file has none: the change may have been meant to revoke one. */
@@ -62,10 +65,10 @@ final class TokenFile {
         }
         Content next;
         try {
-            next = new Content(version, parse(file));
+            next = new Content(version, parse());
         } catch (IllegalArgumentException e) {
             if (!last.tokens().isEmpty()) {
-                LOG.error("{}. No token is accepted until this is fixed", e.getMessage());
+                errors.accept(e.getMessage() + ". No token is accepted until this is fixed");
             }
             next = new Content("", List.of());
         }
@@ -85,38 +88,36 @@ final class TokenFile {
         }
     }
 
-    private static List<Token> parse(Path file) {
+    private List<Token> parse() {
         List<String> lines;
         try {
             lines = PrivateFile.read(file).lines().toList();
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("org.consort.http: 'credentials': " + e.getMessage(), e);
+            throw new IllegalArgumentException(owner + ": 'credentials': " + e.getMessage(), e);
         }
         List<Token> tokens = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isBlank() && !lines.get(i).trim().startsWith("#")) {
-                tokens.add(token(lines.get(i), file, i + 1));
+                tokens.add(token(lines.get(i), i + 1));
             }
         }
         if (tokens.isEmpty()) {
-            throw refused(file, "has no NAME = TOKEN line");
+            throw refused("has no NAME = TOKEN line");
         }
         return tokens;
     }
 
-    private static Token token(String line, Path file, int number) {
+    private Token token(String line, int number) {
         int at = line.indexOf('=');
         String token = line.substring(at + 1).trim();
         if (at < 1 || token.length() < LEAST_CHARACTERS) {
-            throw refused(
-                    file,
-                    "is invalid in line " + number + ": expected NAME = TOKEN with a token of at least "
-                            + LEAST_CHARACTERS + " characters. 'openssl rand -hex 32' generates one");
+            throw refused("is invalid in line " + number + ": expected NAME = TOKEN with a token of at least "
+                    + LEAST_CHARACTERS + " characters. 'openssl rand -hex 32' generates one");
         }
-        return new Token(client(line.substring(0, at).trim(), file, number), digest(token));
+        return new Token(named(line.substring(0, at).trim(), number), digest(token));
     }
 
-    private static Client client(String name, Path file, int number) {
+    private Client named(String name, int number) {
         int colon = name.lastIndexOf(':');
         if (colon < 0) {
             return new Client(name, Role.OPERATE);
@@ -125,7 +126,6 @@ final class TokenFile {
         return Role.of(role)
                 .map(one -> new Client(name.substring(0, colon).trim(), one))
                 .orElseThrow(() -> refused(
-                        file,
                         "has the unknown role '" + role + "' in line " + number + ": use one of " + Role.labels()));
     }
 
@@ -133,12 +133,12 @@ final class TokenFile {
      * The client of the token in an {@code Authorization} header, as bearer token or as the password of any user. Empty if
      * the header has no token of the file.
      */
-    Optional<Client> client(String authorization) {
+    public Optional<Client> clientOfHeader(String authorization) {
         int space = authorization.indexOf(' ');
         String shown = authorization.substring(space + 1).trim();
         return switch (authorization.substring(0, Math.max(0, space)).toLowerCase(Locale.ROOT)) {
-            case "bearer" -> of(shown);
-            case "basic" -> of(password(shown));
+            case "bearer" -> client(shown);
+            case "basic" -> client(password(shown));
             default -> Optional.empty();
         };
     }
@@ -153,8 +153,8 @@ final class TokenFile {
         }
     }
 
-    /** Compares digests, so that the time it takes reveals nothing about a token. */
-    private Optional<Client> of(String shown) {
+    /** The client that has this token; empty if there is none. The time that this takes reveals nothing about a token. */
+    public Optional<Client> client(String shown) {
         byte[] digest = digest(shown);
         return tokens().stream()
                 .filter(token -> MessageDigest.isEqual(token.digest(), digest))
@@ -170,7 +170,7 @@ final class TokenFile {
         }
     }
 
-    private static IllegalArgumentException refused(Path file, String why) {
-        return new IllegalArgumentException("org.consort.http: the credentials file " + file + " " + why);
+    private IllegalArgumentException refused(String why) {
+        return new IllegalArgumentException(owner + ": the credentials file " + file + " " + why);
     }
 }

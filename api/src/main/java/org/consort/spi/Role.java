@@ -1,12 +1,12 @@
-package org.consort.http;
+package org.consort.spi;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What the client with a token may do. Each role includes those before it. Servlets find it with {@code isUserInRole}. */
-enum Role {
+/** What the client with a token may do. Each role includes those before it. See {@link TokenFile}. */
+public enum Role {
     /** Sees metrics, health, and the state of groups, but no data. */
     READ,
     /** Reads and changes the data of groups. */
@@ -14,23 +14,25 @@ enum Role {
     /** Changes groups themselves, and has members run commands. */
     OPERATE;
 
-    boolean includes(Role other) {
+    /** Whether this role may do everything that the other one may. */
+    public boolean includes(Role other) {
         return compareTo(other) >= 0;
     }
 
     /** The name in files and for servlets. */
-    String label() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /** The role with this label; empty if there is none. */
-    static Optional<Role> of(String label) {
+    public static Optional<Role> of(String label) {
         return Arrays.stream(values())
                 .filter(role -> role.label().equals(label))
                 .findFirst();
     }
 
-    static List<String> labels() {
+    /** The labels of all roles. */
+    public static List<String> labels() {
         return Arrays.stream(values()).map(Role::label).toList();
     }
 }
