@@ -57,6 +57,7 @@
     <module>distribution/deployer</module>
     <module>distribution/http</module>
     <module>distribution/scheduler</module>
+    <module>distribution/etcd</module>
     <module>distribution/metrics</module>
     <module>distribution/console</module>
     <module>distribution/webconsole</module>
@@ -95,7 +96,7 @@
     <!-- Generics are checked for null too where the compiler keeps their annotations: see the profile below. -->
     <nullaway.jspecify>false</nullaway.jspecify>
     <!-- Error Prone's own errors, and those of its warnings that have found real bugs in code like this. -->
-    <error-prone.checks>-XepDisableAllWarnings -Xep:BadImport:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsUnsafeCast:ERROR -Xep:Finally:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:MixedMutabilityReturnType:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</error-prone.checks>
+    <error-prone.checks>-XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:BadImport:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsUnsafeCast:ERROR -Xep:Finally:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:MixedMutabilityReturnType:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</error-prone.checks>
 
     <!-- The archives are for people who download; a build for oneself needs only the folder. -->
     <archives.skip>false</archives.skip>
@@ -321,6 +322,11 @@
       <dependency>
         <groupId>org.consort</groupId>
         <artifactId>consort-scheduler</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
+        <artifactId>consort-etcd</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -89,6 +89,17 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-scheduler</artifactId>
     </dependency>
+    <!-- The bundle contains its libraries. -->
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-etcd</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-metrics</artifactId>

@@ -143,6 +143,11 @@
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>
+        <artifactId>consort-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
         <artifactId>consort-metrics</artifactId>
         <version>${project.version}</version>
       </dependency>

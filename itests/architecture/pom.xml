@@ -178,6 +178,17 @@
     </dependency>
     <dependency>
       <groupId>org.consort</groupId>
+      <artifactId>consort-etcd</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
       <artifactId>consort-metrics</artifactId>
       <scope>test</scope>
     </dependency>

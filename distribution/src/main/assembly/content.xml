@@ -50,6 +50,7 @@
         <exclude>org.consort:consort-shell</exclude>
         <exclude>org.consort:consort-http</exclude>
         <exclude>org.consort:consort-scheduler</exclude>
+        <exclude>org.consort:consort-etcd</exclude>
         <exclude>org.consort:consort-metrics</exclude>
         <exclude>org.consort:consort-console</exclude>
         <exclude>org.consort:consort-webconsole</exclude>
@@ -88,13 +89,14 @@
         <include>org.consort:consort-scheduler</include>
       </includes>
     </dependencySet>
-    <!-- Levels above the container's initial one: started when the groups have formed, if HTTP is configured. The server
+    <!-- Levels above the container's initial one: started when the groups have formed, if HTTP is configured, or at once for etcd. The server
          is last, because its configuration has been corrected by then. -->
     <dependencySet>
       <outputDirectory>bundles/20</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>org.consort:consort-http</include>
+        <include>org.consort:consort-etcd</include>
         <include>org.consort:consort-metrics</include>
         <include>io.prometheus:*</include>
         <include>com.google.code.findbugs:jsr305</include>

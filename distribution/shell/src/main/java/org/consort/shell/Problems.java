@@ -110,6 +110,7 @@ public final class Problems {
             }
         }
         lateStart().ifPresent(found::add);
+        etcdStart().ifPresent(found::add);
         found.addAll(unreadFiles());
         found.addAll(misnamed());
         deploy.problems().forEach(text -> found.add(new Problem(text, false)));
@@ -157,6 +158,11 @@ public final class Problems {
             if (factory == null && MANY.matcher(each.getPid()).matches()) {
                 found.add(new Problem(
                         "etc/" + each.getPid() + ".cfg is ignored: its name must be " + each.getPid() + "-NAME.cfg",
+                        true));
+            } else if (DeferredEtcdStart.PID.equals(factory)) {
+                found.add(new Problem(
+                        "etc/" + each.getPid().replace('~', '-') + ".cfg must be named " + factory
+                                + ".cfg: a container has only one etcd front end",
                         true));
             } else if (factory != null && factory.equals(NODE_PID)) {
                 found.add(new Problem(
@@ -319,6 +325,20 @@ public final class Problems {
         FrameworkStartLevel level =
                 context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).adapt(FrameworkStartLevel.class);
         return goal != null && level.getStartLevel() < Integer.parseInt(goal);
+    }
+
+    /** If the front end has failed, its component has the reason. */
+    private Optional<Problem> etcdStart() {
+        if (configurations("(service.pid=" + DeferredEtcdStart.PID + ")").isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isOpen = components.getComponentDescriptionDTOs().stream()
+                .filter(description -> description.name.startsWith(DeferredEtcdStart.PID + "."))
+                .flatMap(description -> components.getComponentConfigurationDTOs(description).stream())
+                .anyMatch(component -> component.state == ComponentConfigurationDTO.ACTIVE);
+        return !isOpen
+                ? Optional.of(new Problem(DeferredEtcdStart.PID + ": is not open yet", false))
+                : Optional.empty();
     }
 
     private Optional<Problem> lateStart() {

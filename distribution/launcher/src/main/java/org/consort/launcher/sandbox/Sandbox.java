@@ -15,7 +15,7 @@ import org.consort.launcher.client.CommandLine;
 import org.consort.launcher.client.Terminal;
 import org.consort.spi.NameSuggestions;
 
-/** Implements {@code consort sandbox}: starts, shows and stops the sandbox. */
+/** Implements {@code consort sandbox} and {@code consort etcd}: starts, shows and stops a group on this machine. */
 public final class Sandbox {
 
     private static final int OK = 0;
@@ -35,32 +35,48 @@ public final class Sandbox {
             ./sandbox, with its configuration and logs. Run the command again to restart members that have stopped.
             """;
 
+    private static final String ETCD_USAGE = """
+            usage: consort etcd [start] [--ports 2379,22379,32379] [--transport tcp|aeron] [--folder DIR] [--wait SECONDS]
+                   consort etcd status|stop [--folder DIR]
+            Starts nodes on this machine that serve etcd clients, one for each port, and leaves them running. Each has its own
+            home in ./etcd, with its keys on disk. Run the command again to restart nodes that have stopped. See docs/etcd.md.
+            """;
+
+    private final boolean servesEtcd;
     private final Path folder;
     private final SandboxReport report;
     private final CommandLine line;
 
-    private Sandbox(CommandLine line) {
+    private Sandbox(String name, CommandLine line) {
+        this.servesEtcd = name.equals("etcd");
         this.line = line;
-        this.folder = Path.of(line.value("--folder").orElse("sandbox"));
-        this.report = new SandboxReport(System.getProperty("consort.command", "consort"), folder);
+        this.folder = Path.of(line.value("--folder").orElse(name));
+        this.report = new SandboxReport(System.getProperty("consort.command", "consort"), name, folder);
     }
 
-    /** Exits with 0 on success, 1 on failure, and 2 for an invalid command line. */
+    /** The first argument is the name of the command. Exits with 0 on success, 1 on failure, and 2 for an invalid command line. */
     public static void main(String[] given) throws Exception {
-        List<String> all = List.of(given);
+        String name = given[0];
+        List<String> all = List.of(given).subList(1, given.length);
+        boolean servesEtcd = name.equals("etcd");
         if (all.contains("--help") || all.contains("-h")) {
-            System.out.print(USAGE);
+            System.out.print(servesEtcd ? ETCD_USAGE : USAGE);
             return;
         }
         try {
-            CommandLine line =
-                    new CommandLine(all, List.of("--members N", "--transport NAME", "--folder DIR", "--wait SECONDS"));
-            System.exit(new Sandbox(line).run());
+            CommandLine line = new CommandLine(
+                    all,
+                    List.of(
+                            servesEtcd ? "--ports LIST" : "--members N",
+                            "--transport NAME",
+                            "--folder DIR",
+                            "--wait SECONDS"));
+            System.exit(new Sandbox(name, line).run());
         } catch (IllegalArgumentException e) {
-            System.err.println("consort sandbox: " + e.getMessage() + "; see 'consort sandbox --help'");
+            System.err.println("consort " + name + ": " + e.getMessage() + "; see 'consort " + name + " --help'");
             System.exit(WRONG);
         } catch (IOException e) {
-            System.err.println("consort sandbox: " + e.getMessage());
+            System.err.println("consort " + name + ": " + e.getMessage());
             System.exit(FAILED);
         }
     }
@@ -96,37 +112,62 @@ public final class Sandbox {
     }
 
     private int start() throws IOException, InterruptedException {
-        String transport = line.value("--transport").orElse("tcp");
-        if (!List.of("tcp", "aeron").contains(transport)) {
-            throw new IllegalArgumentException("--transport must be tcp or aeron, not '" + transport + "'");
-        }
-        int there = members().size();
-        int members = line.number("--members", 1, MOST_MEMBERS).orElse(there == 0 ? USUAL_MEMBERS : there);
+        Optional<EtcdPorts> etcd =
+                servesEtcd ? Optional.of(EtcdPorts.of(line.value("--ports"), members())) : Optional.empty();
+        boolean isNew = members().isEmpty();
+        int seconds = line.number("--wait", 1, 3600).orElse(USUAL_WAIT_SECONDS);
         Path base = Path.of(System.getProperty("consort.base", "")).toAbsolutePath();
-        List<SandboxMember> sandboxMembers = IntStream.range(0, Math.max(members, there))
-                .mapToObj(number -> String.valueOf((char) ('a' + number)))
-                .map(name -> new SandboxMember(name, folder.toAbsolutePath().resolve(name)))
-                .toList();
-        Optional<SandboxSecret> secret = SandboxSecret.of(sandboxMembers.get(0));
-        for (SandboxMember member : sandboxMembers) {
-            member.make(base, transport, secret);
-        }
+        List<SandboxMember> sandboxMembers = makeMembers(base, etcd);
         MemberLauncher launcher = new MemberLauncher(base, sandboxMembers);
         if (!launcher.isNeeded()) {
+            if (etcd.isPresent()) {
+                etcd.get().await(seconds);
+            }
             System.out.println("the sandbox is already running:");
             return report.status(sandboxMembers);
         }
         long began = System.nanoTime();
         System.out.println("starting " + launcher.names() + " in " + folder + " ...");
-        launcher.run(line.number("--wait", 1, 3600).orElse(USUAL_WAIT_SECONDS));
+        launcher.run(seconds);
+        if (etcd.isPresent()) {
+            etcd.get().await(seconds);
+        }
         System.out.printf(
                 "a group of %d formed in %.1f s%n%n", sandboxMembers.size(), (System.nanoTime() - began) / 1e9);
-        report.welcome(sandboxMembers);
-        if (there == 0 && Terminal.find().isPresent()) {
+        report.welcome(sandboxMembers, etcd);
+        if (isNew && !servesEtcd && Terminal.find().isPresent()) {
             Browser.at(System.getenv(), System.getProperty("os.name", ""))
                     .ifPresent(browser -> browser.open(sandboxMembers.get(0)));
         }
         return OK;
+    }
+
+    /** Creates the homes that do not exist yet. */
+    private List<SandboxMember> makeMembers(Path base, Optional<EtcdPorts> etcd) throws IOException {
+        String transport = line.value("--transport").orElse("tcp");
+        if (!List.of("tcp", "aeron").contains(transport)) {
+            throw new IllegalArgumentException("--transport must be tcp or aeron, not '" + transport + "'");
+        }
+        int there = members().size();
+        int members = etcd.map(each -> each.ports().size())
+                .or(() -> line.number("--members", 1, MOST_MEMBERS))
+                .orElse(there == 0 ? USUAL_MEMBERS : there);
+        List<SandboxMember> all = IntStream.range(0, Math.max(members, there))
+                .mapToObj(number -> String.valueOf((char) ('a' + number)))
+                .map(name -> new SandboxMember(name, folder.toAbsolutePath().resolve(name)))
+                .toList();
+        if (etcd.isPresent()) {
+            etcd.get().checkFree(all);
+        }
+        Optional<SandboxSecret> secret = SandboxSecret.of(all.get(0));
+        for (SandboxMember member : all) {
+            boolean isNew = !member.etc().isThere();
+            member.make(base, transport, secret);
+            if (isNew && etcd.isPresent()) {
+                etcd.get().configure(member, all);
+            }
+        }
+        return all;
     }
 
     private int stop() throws IOException, InterruptedException {
@@ -150,7 +191,8 @@ public final class Sandbox {
         System.out.println(
                 running.isEmpty()
                         ? "no sandbox is running in " + folder
-                        : "stopped; homes and logs are in " + folder + ", which you may delete");
+                        : "stopped; homes and logs are in " + folder
+                                + (servesEtcd ? ", and so are the keys" : ", which you may delete"));
         return OK;
     }
 }

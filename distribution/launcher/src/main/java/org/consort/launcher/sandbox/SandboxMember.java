@@ -23,6 +23,8 @@ import org.consort.launcher.client.JsonText;
  */
 record SandboxMember(String name, Path home) {
 
+    private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+
     static final String GROUP = "main";
     static final String GROUP_FILE = "org.consort.group-" + GROUP;
     private static final String HTTP_FILE = "org.consort.http";
@@ -111,6 +113,7 @@ record SandboxMember(String name, Path home) {
         builder.directory(home.toFile());
         builder.environment().put("CONSORT_HOME", home.toString());
         builder.environment().put("CONSORT_BACKGROUND", "yes");
+        builder.environment().merge("CONSORT_OPTS", jvmOptions(), (users, own) -> own + " " + users);
         Process started = builder.start();
         Files.writeString(
                 home.resolve("run/consort.pid"),
@@ -118,6 +121,16 @@ record SandboxMember(String name, Path home) {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING);
         return started;
+    }
+
+    /**
+     * The members share one machine. Under load, each would otherwise touch a gigabyte of small pages. After {@code kill -9}, the others would
+     * wait 0.2 s for the kernel to free them.
+     */
+    private static String jvmOptions() throws IOException {
+        boolean mustAskForHugePages = Files.isReadable(HUGE_PAGES)
+                && Files.readAllLines(HUGE_PAGES).toString().contains("[madvise]");
+        return "-XX:MaxNewSize=128m" + (mustAskForHugePages ? " -XX:+UseTransparentHugePages" : "");
     }
 
     /** How many members its view has, including itself; 0 while it is not in the group or does not answer. */

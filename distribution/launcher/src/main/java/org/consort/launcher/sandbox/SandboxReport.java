@@ -3,20 +3,20 @@ package org.consort.launcher.sandbox;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.consort.launcher.client.TextTable;
 
 /**
  * Prints information about the sandbox for the user.
  *
  * @param command by which this program was called
+ * @param name of the subcommand, which is also the default folder
  * @param folder of the sandbox
  */
-record SandboxReport(String command, Path folder) {
-
-    private static final String USUAL = "sandbox";
+record SandboxReport(String command, String name, Path folder) {
 
     /** After a start: lists the members with their addresses, and suggests commands. */
-    void welcome(List<SandboxMember> members) throws IOException {
+    void welcome(List<SandboxMember> members, Optional<EtcdPorts> etcd) throws IOException {
         TextTable table = new TextTable(List.of("node", "home", "address", "console"));
         for (SandboxMember member : members) {
             table.row(List.of(
@@ -26,12 +26,17 @@ record SandboxReport(String command, Path folder) {
         SandboxMember first = members.get(0);
         SandboxMember last = members.get(members.size() - 1);
         System.out.println();
-        System.out.println("open a console in a browser, and try:");
-        System.out.println("  " + command + " group members --home " + place(first));
-        System.out.println("  " + command + " submit hello --home " + place(last));
-        System.out.println("  " + command + " stack set quorum --home " + place(first));
+        if (etcd.isPresent()) {
+            System.out.println("try:");
+            etcd.get().examples().forEach(example -> System.out.println("  " + example));
+        } else {
+            System.out.println("open a console in a browser, and try:");
+            System.out.println("  " + command + " group members --home " + place(first));
+            System.out.println("  " + command + " submit hello --home " + place(last));
+            System.out.println("  " + command + " stack set quorum --home " + place(first));
+        }
         System.out.println();
-        System.out.println("'" + command + " sandbox stop" + option() + "' stops it");
+        System.out.println("'" + command + " " + name + " stop" + option() + "' stops it");
     }
 
     /** Prints the state of all members. Returns exit code 0 if all are in one group, 1 if none runs, and 2 if something is wrong. */
@@ -50,7 +55,7 @@ record SandboxReport(String command, Path folder) {
         }
         if (running == 0) {
             System.out.println(
-                    "no sandbox is running in " + folder + "; '" + command + " sandbox" + option() + "' starts one");
+                    "no sandbox is running in " + folder + "; '" + command + " " + name + option() + "' starts one");
             return 1;
         }
         table.print(System.out);
@@ -62,6 +67,6 @@ record SandboxReport(String command, Path folder) {
     }
 
     private String option() {
-        return folder.equals(Path.of(USUAL)) ? "" : " --folder " + folder;
+        return folder.equals(Path.of(name)) ? "" : " --folder " + folder;
     }
 }

@@ -1,0 +1,101 @@
+package org.consort.etcd;
+
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledHeapByteBuf;
+import io.netty.channel.Channel;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Limits the memory of all connections: incomplete requests, and responses that clients have not read. Each connection has its own
+ * allocator, which counts its buffers. Above the limit, the connection that has the most is closed. Event loop.
+ */
+final class BufferLimit {
+
+    private final long limit;
+    private final Consumer<String> warn;
+    private final Set<Allocator> connections = new HashSet<>();
+    private long total;
+
+    BufferLimit(long limit, Consumer<String> warn) {
+        this.limit = limit;
+        this.warn = warn;
+    }
+
+    /** Counts the buffers that a connection allocates from now on. */
+    void add(Channel channel) {
+        Allocator allocator = new Allocator(channel);
+        connections.add(allocator);
+        channel.config().setAllocator(allocator);
+        var unused = channel.closeFuture().addListener(closed -> remove(allocator));
+    }
+
+    private void remove(Allocator connection) {
+        if (connections.remove(connection)) {
+            total -= connection.bytes;
+        }
+    }
+
+    private void closeLargest() {
+        Allocator largest = connections.stream()
+                .max(Comparator.comparingLong(each -> each.bytes))
+                .orElseThrow();
+        remove(largest);
+        warn.accept("closing the connection of " + largest.channel.remoteAddress() + ", which holds "
+                + (largest.bytes >> 20)
+                + " MiB of incomplete requests or unread responses. All connections together may hold " + (limit >> 20)
+                + " MiB: fix the client, or raise 'buffers.limit.mb'");
+        // Later, because a handler is allocating. Past the handlers, because gRPC would wait for the calls to end.
+        largest.channel.eventLoop().execute(() -> largest.channel.unsafe().close(largest.channel.voidPromise()));
+    }
+
+    private final class Allocator extends AbstractByteBufAllocator {
+
+        private final Channel channel;
+        private long bytes;
+
+        Allocator(Channel channel) {
+            this.channel = channel;
+        }
+
+        private void count(int more) {
+            if (connections.contains(this)) {
+                bytes += more;
+                total += more;
+                if (total > limit) {
+                    closeLargest();
+                }
+            }
+        }
+
+        @Override
+        protected ByteBuf newHeapBuffer(int capacity, int maxCapacity) {
+            return new UnpooledHeapByteBuf(this, capacity, maxCapacity) {
+                @Override
+                protected byte[] allocateArray(int length) {
+                    count(length);
+                    return new byte[length];
+                }
+
+                @Override
+                protected void freeArray(byte[] array) {
+                    count(-array.length);
+                }
+            };
+        }
+
+        /** Direct memory without a pool is slow, and the transports need it. */
+        @Override
+        protected ByteBuf newDirectBuffer(int capacity, int maxCapacity) {
+            return newHeapBuffer(capacity, maxCapacity);
+        }
+
+        @Override
+        public boolean isDirectBufferPooled() {
+            return false;
+        }
+    }
+}

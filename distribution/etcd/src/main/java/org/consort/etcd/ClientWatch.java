@@ -1,0 +1,264 @@
+package org.consort.etcd;
+
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.consort.Registration;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.RowEvent;
+import org.consort.database.Watch;
+import org.consort.database.WatchListener;
+import org.consort.etcd.proto.Event;
+import org.consort.etcd.proto.WatchCreateRequest;
+import org.consort.etcd.proto.WatchResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watch of a client. If the client reads too slowly, the watch stops listening, and later resumes from the database's history. So a slow
+ * client costs no memory, and misses no event without being told. Event loop.
+ */
+final class ClientWatch {
+
+    private static final int QUEUED_REVISIONS = 256;
+
+    private final Call call;
+    private final Store store;
+    private final long id;
+    private final long line;
+    private final Set<WatchCreateRequest.Filter> filters;
+    /** Only the flags; the client decides how large the rest is. */
+    private final WatchCreateRequest options;
+
+    private final KeyRange range;
+    private final Consumer<WatchResponse.Builder> cancel;
+
+    /** Null while it does not listen. */
+    private @Nullable Subscription subscription;
+
+    /** The client has all events before this revision. */
+    private long next;
+
+    /** The users with which the permission was checked last. */
+    private @Nullable Users checked;
+
+    private boolean isIdle = true;
+    private boolean isClosed;
+
+    /** @param cancel ends the watch with a response that says why */
+    ClientWatch(Call call, Store store, WatchCreateRequest request, Consumer<WatchResponse.Builder> cancel) {
+        this.call = call;
+        this.store = store;
+        this.id = request.getWatchId();
+        this.line = store.view().line();
+        this.filters = Set.copyOf(request.getFiltersList());
+        this.options = WatchCreateRequest.newBuilder()
+                .setPrevKv(request.getPrevKv())
+                .setFragment(request.getFragment())
+                .setProgressNotify(request.getProgressNotify())
+                .build();
+        this.range = rangeOf(request);
+        this.cancel = cancel;
+    }
+
+    static KeyRange rangeOf(WatchCreateRequest request) {
+        return Rows.range(
+                request.getKey().isEmpty() ? Key.FIRST.next() : Rows.key(request.getKey()), request.getRangeEnd());
+    }
+
+    long id() {
+        return id;
+    }
+
+    void start(long revision) {
+        next = revision;
+        resume();
+    }
+
+    void close() {
+        isClosed = true;
+        unsubscribe();
+    }
+
+    /** Identifies the present period of listening, for {@link #advance}. */
+    Object subscription() {
+        return subscription == null ? this : subscription;
+    }
+
+    /**
+     * Takes the result of {@link Database#watchProgress}. Returns false if it says nothing about this watch: the watch has not listened all
+     * the time since the call, or it is already at a later revision.
+     *
+     * @param asked the subscription at the time of the call
+     */
+    boolean advance(@Nullable Object asked, long revision) {
+        if (subscription == null || !subscription.equals(asked) || Math.max(1, revision) < next - 1) {
+            return false;
+        }
+        next = Math.max(next, revision + 1);
+        return true;
+    }
+
+    /** Whether the client wants to hear of progress, and has had no event since the last call. */
+    boolean takeIdle() {
+        boolean wasIdle = isIdle;
+        isIdle = true;
+        return wasIdle && options.getProgressNotify();
+    }
+
+    private void resume() {
+        if (!isClosed) {
+            Subscription started = new Subscription();
+            started.registration = store.database().watch(Watch.from(next, store.table(), range), started);
+            subscription = started;
+        }
+    }
+
+    /** With the quorum protocol, a replica goes back only to recover from its log. In the same line, it then repeats the same writes. */
+    private void skip(long after, long to) {
+        unsubscribe();
+        store.whenJoined(call, () -> {
+            if (to < after
+                    && store.view().line() == line
+                    && store.group().stack().protocol().equals("quorum")) {
+                resume();
+            } else if (!isClosed) {
+                cancel.accept(WatchResponse.newBuilder().setCompactRevision(to + 1));
+            }
+        });
+    }
+
+    private void suspend() {
+        unsubscribe();
+        call.whenReady(this::resume);
+    }
+
+    private void unsubscribe() {
+        if (subscription != null) {
+            subscription.registration.close();
+            subscription = null;
+        }
+    }
+
+    private void deliver(long revision, List<RowEvent> events) {
+        if (call.isReady()) {
+            send(revision, events);
+        } else {
+            // It keeps these events. If it read them again, thousands of watches would resume, only to find the buffer
+            // full again.
+            unsubscribe();
+            call.whenReady(() -> {
+                send(revision, events);
+                resume();
+            });
+        }
+    }
+
+    private void send(long revision, List<RowEvent> events) {
+        if (isClosed || !isStillPermitted()) {
+            return;
+        }
+        next = revision + 1;
+        WatchResponse.Builder response =
+                WatchResponse.newBuilder().setHeader(store.header(revision)).setWatchId(id());
+        long bytes = 0;
+        for (Event event : events.stream()
+                .filter(this::passesFilters)
+                .map(event -> event(event, revision))
+                .toList()) {
+            bytes += event.getSerializedSize();
+            if (options.getFragment() && bytes > Routes.REQUEST_BYTES && response.getEventsCount() > 0) {
+                call.send(response.setFragment(true).build());
+                response.clearEvents().clearFragment();
+                bytes = event.getSerializedSize();
+            }
+            response.addEvents(event);
+        }
+        if (response.getEventsCount() > 0) {
+            isIdle = false;
+            call.send(response.build());
+        }
+    }
+
+    /** The replica has applied the event, and so every change of the users before it. */
+    private boolean isStillPermitted() {
+        Users users = store.localUsers();
+        try {
+            if (!users.equals(checked)) {
+                users.access(call.credentials()).checkRead(range);
+                checked = users;
+            }
+            return true;
+        } catch (StatusRuntimeException refused) {
+            cancel.accept(WatchResponse.newBuilder().setCancelReason(WatchStream.reason(refused.getStatus())));
+            return false;
+        }
+    }
+
+    private boolean passesFilters(RowEvent event) {
+        return !filters.contains(
+                event.row().isPresent() ? WatchCreateRequest.Filter.NOPUT : WatchCreateRequest.Filter.NODELETE);
+    }
+
+    private Event event(RowEvent change, long revision) {
+        Event.Builder event = Event.newBuilder();
+        if (change.row().isPresent()) {
+            event.setKv(Rows.keyValue(change.row().get()));
+        } else {
+            event.setType(Event.Type.DELETE)
+                    .getKvBuilder()
+                    .setKey(Rows.bytes(change.key()))
+                    .setModRevision(revision);
+        }
+        change.previous().filter(row -> options.getPrevKv()).map(Rows::keyValue).ifPresent(event::setPrevKv);
+        return event.build();
+    }
+
+    /** Passes events from the group's callback thread to the event loop. */
+    private final class Subscription implements WatchListener {
+
+        private final AtomicInteger queued = new AtomicInteger();
+        private Registration registration = () -> {};
+
+        /** Callback thread. */
+        private boolean hasOverflowed;
+
+        @Override
+        public void changed(long revision, List<RowEvent> events) {
+            if (queued.incrementAndGet() <= QUEUED_REVISIONS) {
+                post(() -> {
+                    queued.decrementAndGet();
+                    deliver(revision, events);
+                });
+            } else {
+                post(ClientWatch.this::suspend);
+                hasOverflowed = true;
+            }
+        }
+
+        @Override
+        public void compacted(long after, long to) {
+            post(() -> skip(after, to));
+        }
+
+        private void post(Runnable task) {
+            if (hasOverflowed) {
+                return;
+            }
+            try {
+                call.loop().execute(() -> {
+                    if (equals(subscription)) {
+                        call.run(task);
+                    }
+                });
+            } catch (RejectedExecutionException e) {
+                // The server has stopped.
+                hasOverflowed = true;
+            }
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package org.consort.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.Status;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.zip.CRC32C;
+import org.consort.Group;
+import org.consort.Member;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.Row;
+import org.consort.database.TableInfo;
+import org.consort.etcd.proto.AlarmRequest;
+import org.consort.etcd.proto.ClusterMember;
+import org.consort.etcd.proto.EmptyResponse;
+import org.consort.etcd.proto.HashResponse;
+import org.consort.etcd.proto.MemberListRequest;
+import org.consort.etcd.proto.MemberListResponse;
+import org.consort.etcd.proto.ResponseHeader;
+import org.consort.etcd.proto.RevisionRequest;
+import org.consort.etcd.proto.StatusResponse;
+
+/** The services {@code Cluster} and {@code Maintenance}. The cluster is the group's view. */
+final class ClusterService {
+
+    /** Clients select features by this version of etcd. From this one on, they trust progress notifications. */
+    static final String VERSION = "3.5.13";
+
+    static final String CLUSTER_VERSION = "3.5.0";
+
+    private final Store store;
+    private final boolean isRestricted;
+    private final Executor readers;
+    private CompletableFuture<?> announcement = completedFuture(0);
+
+    ClusterService(Store store, boolean isRestricted, Executor readers) {
+        this.isRestricted = isRestricted;
+        this.store = store;
+        this.readers = readers;
+    }
+
+    /** Stores this node's URL for the other members, unless they have it. Event loop; a later call makes up for a failure. */
+    void announce(String url) {
+        String name = store.group().self().name();
+        if (store.group().state() == Group.State.ACTIVE && announcement.isDone()) {
+            announcement = markAsRestricted()
+                    .thenCompose(marked -> urlOf(name).equals(Optional.of(url))
+                            ? completedFuture(0L)
+                            : store.withTables(() -> store.database()
+                                    .put(Store.MEMBERS, keyOf(name), url.getBytes(StandardCharsets.UTF_8))));
+        }
+    }
+
+    /** The HTTP API protects a table that has a row of users, even an empty one. */
+    private CompletableFuture<Long> markAsRestricted() {
+        return isRestricted && store.database().get(Store.AUTH, store.authKey()).isEmpty()
+                ? store.withTables(() -> store.database().putIfRevision(Store.AUTH, store.authKey(), 0, new byte[0]))
+                : completedFuture(0L);
+    }
+
+    CompletableFuture<MemberListResponse> members(MemberListRequest request) {
+        CompletableFuture<?> current = request.getLinearizable() ? store.group().readPoint() : completedFuture(0);
+        return current.thenApply(done -> {
+            MemberListResponse.Builder response =
+                    MemberListResponse.newBuilder().setHeader(store.header());
+            for (Member member : store.view().members()) {
+                ClusterMember.Builder each = response.addMembersBuilder()
+                        .setID(Store.memberId(member.name()))
+                        .setName(member.name());
+                // The name of a transport may end with a security level, which is not valid in a URL.
+                member.addresses()
+                        .forEach((transport, address) ->
+                                each.addPeerURLs(transport.replaceFirst("\\+.*", "") + "://" + address));
+                urlOf(member.name()).ifPresent(each::addClientURLs);
+            }
+            return response.build();
+        });
+    }
+
+    /** The statistics may have to wait for the group's thread. */
+    CompletableFuture<StatusResponse> status() {
+        return CompletableFuture.supplyAsync(store.group()::statistics, readers).thenApply(statistics -> {
+            ResponseHeader header = store.header();
+            long bytes = Optional.ofNullable(store.database().tables().get(store.table()))
+                    .map(TableInfo::bytes)
+                    .orElse(0L);
+            StatusResponse.Builder response = StatusResponse.newBuilder()
+                    .setHeader(header)
+                    .setVersion(VERSION)
+                    .setDbSize(bytes)
+                    .setDbSizeInUse(bytes)
+                    .setRaftTerm(header.getRaftTerm())
+                    .setRaftIndex(header.getRevision())
+                    .setRaftAppliedIndex(header.getRevision());
+            leader(statistics)
+                    .ifPresentOrElse(
+                            name -> response.setLeader(Store.memberId(name)),
+                            () -> response.addErrors(EtcdError.NO_LEADER.text()));
+            return response.build();
+        });
+    }
+
+    /** A protocol without a leader has its oldest member in that place. */
+    private Optional<String> leader(Map<String, String> statistics) {
+        String leader = statistics.get("quorum.leader");
+        return store.view().members().stream()
+                .filter(member -> leader == null || member.id().toString().equals(leader))
+                .filter(member -> store.group().state() == Group.State.ACTIVE)
+                .map(Member::name)
+                .findFirst();
+    }
+
+    /** There is never an alarm to list or to clear. A full table accepts writes again as soon as it has room. */
+    CompletableFuture<EmptyResponse> alarm(AlarmRequest request) {
+        if (request.getAction() != AlarmRequest.Action.GET && request.getAction() != AlarmRequest.Action.DEACTIVATE) {
+            throw EtcdError.own(
+                    Status.UNIMPLEMENTED,
+                    "alarms can't be raised; to stop writes, revoke the permissions of the users");
+        }
+        return completedFuture(store.emptyResponse());
+    }
+
+    /** There is nothing to do, because compaction already frees the memory. */
+    CompletableFuture<EmptyResponse> defragment(Credentials client) {
+        return store.authorize(client, Access::checkRoot).thenApply(users -> store.emptyResponse());
+    }
+
+    /** Members that have the same rows at a revision return the same hash. */
+    CompletableFuture<HashResponse> hash(Credentials client, RevisionRequest request) {
+        Store.Read all = new Store.Read(KeyRange.all(), Math.max(0, request.getRevision()), Integer.MAX_VALUE, false);
+        return store.authorize(client, Access::checkRoot)
+                .thenCompose(users -> store.read(client, all, readers))
+                .thenApplyAsync(
+                        found -> {
+                            CRC32C hash = new CRC32C();
+                            found.range()
+                                    .rows()
+                                    .forEach(row ->
+                                            hash.update(Rows.keyValue(row).toByteArray()));
+                            long compacted = store.compactRevision();
+                            return HashResponse.newBuilder()
+                                    .setHeader(store.header(found.revision()))
+                                    .setHash((int) hash.getValue())
+                                    .setCompactRevision(compacted == 0 ? -1 : compacted)
+                                    .build();
+                        },
+                        readers);
+    }
+
+    private Optional<String> urlOf(String member) {
+        return store.database().get(Store.MEMBERS, keyOf(member)).map(Row::text);
+    }
+
+    private Key keyOf(String member) {
+        return Key.of(store.table() + "/" + member);
+    }
+}

@@ -1,0 +1,19 @@
+package org.consort.etcd;
+
+import java.time.Instant;
+
+/**
+ * What a client has shown to identify itself.
+ *
+ * @param token empty if it has sent none
+ * @param commonName of its verified certificate; empty if it has none
+ * @param shownAt when the call began. A token does not expire during a call
+ */
+record Credentials(String token, String commonName, Instant shownAt) {
+
+    /** Omits the token. */
+    @Override
+    public String toString() {
+        return "Credentials[" + commonName + "]";
+    }
+}

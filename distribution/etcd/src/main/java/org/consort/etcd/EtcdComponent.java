@@ -1,0 +1,65 @@
+package org.consort.etcd;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.consort.Group;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.metatype.annotations.Designate;
+
+/** Runs an {@link EtcdServer} for the configuration {@code org.consort.etcd}. It starts again when the groups of the container change. */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPid = EtcdSettings.PID,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = EtcdConfiguration.class)
+public final class EtcdComponent {
+
+    /** Properties that the container adds to the settings. */
+    private static final Pattern BOOKKEEPING =
+            Pattern.compile("(service|component|felix|osgi|config)\\..*|.*\\.target");
+
+    private final EtcdServer server;
+
+    /** Opens the port. {@code status} reports a failure. */
+    @Activate
+    public EtcdComponent(
+            BundleContext context,
+            Map<String, Object> configuration,
+            @Reference(cardinality = ReferenceCardinality.AT_LEAST_ONE, policyOption = ReferencePolicyOption.GREEDY)
+                    List<Group> groups)
+            throws IOException {
+        Map<String, String> values = new HashMap<>();
+        configuration.forEach(
+                (name, value) -> values.put(name, String.valueOf(value).trim()));
+        values.keySet().removeIf(BOOKKEEPING.asMatchPredicate());
+        String name = Objects.requireNonNullElse(values.remove("group"), "main");
+        EtcdSettings settings =
+                EtcdSettings.of(values, Path.of(Objects.toString(context.getProperty("consort.home"), "")));
+        Group group = groups.stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        EtcdSettings.PID + ": this node is not in group '" + name + "': set 'group' to one of "
+                                + groups.stream().map(Group::name).toList()));
+        this.server = EtcdServer.start(group, settings);
+    }
+
+    /** Closes the port. */
+    @Deactivate
+    public void close() {
+        server.close();
+    }
+}

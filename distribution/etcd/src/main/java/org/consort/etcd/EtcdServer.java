@@ -1,0 +1,147 @@
+package org.consort.etcd;
+
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves one table of a group's database to clients of etcd's v3 API. Start one at each member that clients should reach.
+ *
+ * <pre>{@code
+ * Group group = node.join(EtcdServer.durable(GroupSettings.named("main").seeds(seeds)));
+ * try (EtcdServer server = EtcdServer.start(group, Map.of("port", "2379"))) {
+ *     ...
+ * }
+ * }</pre>
+ *
+ * <p>Requests are linearizable unless the client asks otherwise. They are as durable as the group's stack, and the server logs a warning if
+ * that is less than etcd guarantees. docs/etcd.md lists the settings, and the differences from etcd. Thread-safe.
+ */
+public final class EtcdServer implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
+
+    /** As in etcd, so that a request that is slightly too large gets etcd's own error. */
+    private static final int MESSAGE_BYTES = Routes.REQUEST_BYTES + (512 << 10);
+
+    /** One connection can't take all calls of the server. */
+    private static final int CALLS_PER_CONNECTION = Routes.MOST_CALLS / 4;
+
+    private final Group group;
+    private final Threads threads;
+    private final Server server;
+    private final String url;
+    private String lastWarning = "";
+
+    private EtcdServer(Store store, EtcdSettings settings, Threads threads) throws IOException {
+        this.group = store.group();
+        this.threads = threads;
+        ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
+        Routes routes = new Routes(store, settings, cluster, threads);
+        PortSharing port = new PortSharing(
+                settings.tls(), settings.limits(), channel -> JsonGateway.install(channel, routes, group));
+        this.server = NettyServerBuilder.forAddress(settings.address())
+                .channelFactory(port::newServerChannel)
+                .bossEventLoopGroup(threads.loops())
+                .workerEventLoopGroup(threads.loops())
+                .directExecutor()
+                .fallbackHandlerRegistry(new GrpcMethods(routes, threads.loop(), port))
+                .maxInboundMessageSize(MESSAGE_BYTES)
+                .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)
+                .maxConnectionIdle(JsonGateway.IDLE_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveTime(5, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .keepAliveTime(1, TimeUnit.MINUTES)
+                .build()
+                .start();
+        this.url = settings.url(server.getPort());
+        var unused = threads.loop().scheduleWithFixedDelay(() -> check(routes, cluster), 0, 1, TimeUnit.SECONDS);
+        LOG.info("group={} serves table '{}' to etcd clients at {}", group.name(), settings.table(), url);
+    }
+
+    /**
+     * Opens the port. The group need not have joined yet; until then, clients get etcd's error {@code no leader}.
+     *
+     * @param settings such as {@code host} (127.0.0.1), {@code port} (2379; 0 for any) and {@code table} ({@code etcd})
+     * @throws IllegalArgumentException if a setting is unknown or invalid, or if the group has no database
+     * @throws IOException if the port can't be opened
+     */
+    public static EtcdServer start(Group group, Map<String, String> settings) throws IOException {
+        return start(group, EtcdSettings.of(Map.copyOf(settings), Path.of("")));
+    }
+
+    static EtcdServer start(Group group, EtcdSettings settings) throws IOException {
+        Store store = new Store(group, settings);
+        Threads threads = Threads.start();
+        try {
+            return new EtcdServer(store, settings, threads);
+        } catch (IOException e) {
+            threads.stop();
+            throw new IOException(EtcdSettings.PID + ": cannot listen on "
+                    + settings.address().getHostString() + ":"
+                    + settings.address().getPort() + ": "
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage()
+                    + ". Stop the program that has the port, or choose another one");
+        }
+    }
+
+    /** Returns a copy of a group's settings with etcd's durability: the quorum protocol, with its log on disk. */
+    public static GroupSettings durable(GroupSettings settings) {
+        return settings.protocol("quorum").with("quorum.storage", "durable");
+    }
+
+    /** The URL at which clients reach this server. */
+    public String url() {
+        return url;
+    }
+
+    /** The port that this server listens on. */
+    public int port() {
+        return server.getPort();
+    }
+
+    /** Closes the port and all connections, and waits up to a few seconds for that. The node stays in its group. */
+    @Override
+    public void close() {
+        try {
+            server.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            threads.stop();
+        }
+    }
+
+    private void check(Routes routes, ClusterService cluster) {
+        routes.checkLeader();
+        cluster.announce(url);
+        String warning = weakness(group);
+        if (!warning.isEmpty() && !warning.equals(lastWarning)) {
+            LOG.warn("group={} guarantees less than etcd clients expect: {}; see docs/etcd.md", group.name(), warning);
+        }
+        lastWarning = warning;
+    }
+
+    /** How the group guarantees less than etcd; empty if it does not. */
+    static String weakness(Group group) {
+        ProtocolStack stack = group.stack();
+        if (!stack.protocol().equals("quorum")
+                || !"durable".equals(stack.settings().get("storage"))) {
+            return "with the stack '" + stack
+                    + "', all keys are lost if all nodes stop. Set 'protocol = quorum' and 'quorum.storage = durable'";
+        }
+        return group.state() == Group.State.ACTIVE && group.view().policy() == View.Policy.LAST_SURVIVOR
+                ? "with the policy 'last-survivor', both sides of a partition accept writes, and one side loses them"
+                : "";
+    }
+}

@@ -1,0 +1,175 @@
+package org.consort.etcd;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonStreamParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** A call in JSON. The body has all requests, one object after another. A stream has one chunk for each response. Event loop. */
+final class JsonCall extends Call {
+
+    private static final int MOST_REQUESTS = 4096;
+
+    /** Each value becomes several objects while the event loop parses the body. */
+    private static final int MOST_VALUES = 1 << 15;
+
+    /** etcd also ignores unknown fields, and Patroni sends some. */
+    private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
+
+    private static final JsonFormat.Printer PRINTER =
+            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
+    private final Channel channel;
+    private final Deque<Runnable> input = new ArrayDeque<>();
+    private boolean streams;
+    private boolean hasResponded;
+
+    JsonCall(Channel channel, Credentials credentials, boolean requiresLeader) {
+        super(channel.eventLoop(), credentials, requiresLeader);
+        this.channel = channel;
+    }
+
+    <Q extends Message> void start(Routes routes, Route<Q> route, String body) {
+        List<Q> requests = parse(route.prototype(), body.isBlank() ? "{}" : body, route.streams() ? MOST_REQUESTS : 1);
+        streams = route.streams();
+        Handler<Q> handler = routes.start(route, this);
+        requests.forEach(request -> input.add(() -> handler.onRequest(request)));
+        input.add(handler::onHalfClose);
+        requestOne();
+    }
+
+    @SuppressWarnings("unchecked") // A message's builder builds its own type.
+    private static <Q extends Message> List<Q> parse(Q prototype, String body, int limit) {
+        List<Q> requests = new ArrayList<>();
+        try {
+            if (body.chars().filter(c -> c == ',' || c == '[' || c == '{').count() > MOST_VALUES) {
+                throw new JsonParseException("it has more than " + MOST_VALUES + " values");
+            }
+            for (JsonStreamParser objects = new JsonStreamParser(body); objects.hasNext(); ) {
+                if (requests.size() == limit) {
+                    throw new JsonParseException("it has more than " + limit + " requests");
+                }
+                Message.Builder request = prototype.newBuilderForType();
+                PARSER.merge(objects.next().toString(), request);
+                requests.add((Q) request.build());
+            }
+        } catch (JsonParseException | InvalidProtocolBufferException e) {
+            throw EtcdError.own(Status.INVALID_ARGUMENT, "invalid body: " + e.getMessage());
+        }
+        return requests;
+    }
+
+    @Override
+    protected void requestOne() {
+        loop().execute(() -> Optional.ofNullable(input.poll()).ifPresent(this::run));
+    }
+
+    @Override
+    boolean isReady() {
+        return channel.isWritable();
+    }
+
+    @Override
+    protected void write(Message response) {
+        try {
+            String json = PRINTER.print(response);
+            if (streams) {
+                chunk("{\"result\":" + json + "}\n");
+            } else {
+                whole(HttpResponseStatus.OK, json);
+            }
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("every response can be printed", e);
+        }
+    }
+
+    /** Ends the call with a body that is no message. */
+    void respond(HttpResponseStatus status, String json) {
+        whole(status, json);
+        close(Status.OK);
+    }
+
+    @Override
+    protected void finish(Status status) {
+        if (!hasResponded) {
+            whole(httpStatus(status), error(status).toString());
+        } else if (streams) {
+            if (!status.isOk()) {
+                chunk("{\"error\":" + error(status) + "}\n");
+            }
+            var unused = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+        }
+    }
+
+    /** Has the fields of both forms that etcd uses: for a whole response, and within a stream. */
+    private static JsonObject error(Status status) {
+        JsonObject error = new JsonObject();
+        error.addProperty("error", status.getDescription());
+        error.addProperty("message", status.getDescription());
+        error.addProperty("code", status.getCode().value());
+        error.addProperty("grpc_code", status.getCode().value());
+        error.addProperty("http_code", httpStatus(status).code());
+        return error;
+    }
+
+    private static HttpResponseStatus httpStatus(Status status) {
+        return switch (status.getCode()) {
+            case INVALID_ARGUMENT, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+            case FAILED_PRECONDITION -> HttpResponseStatus.PRECONDITION_FAILED;
+            case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+            case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+            case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+            case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+            case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+            default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+        };
+    }
+
+    private void whole(HttpResponseStatus status, String json) {
+        ByteBuf body = bytes(json);
+        HttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
+        HttpUtil.setContentLength(response, body.readableBytes());
+        begin(response);
+    }
+
+    private void chunk(String json) {
+        if (!hasResponded) {
+            HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+            HttpUtil.setTransferEncodingChunked(response, true);
+            begin(response);
+        }
+        var unused = channel.writeAndFlush(new DefaultHttpContent(bytes(json)));
+    }
+
+    private void begin(HttpResponse response) {
+        hasResponded = true;
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
+        var unused = channel.writeAndFlush(response);
+    }
+
+    private ByteBuf bytes(String json) {
+        return channel.alloc().buffer(ByteBufUtil.utf8Bytes(json)).writeBytes(json.getBytes(StandardCharsets.UTF_8));
+    }
+}

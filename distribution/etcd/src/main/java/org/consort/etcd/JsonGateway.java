@@ -1,0 +1,145 @@
+package org.consort.etcd;
+
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consort.Group;
+import org.consort.Outcome;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the routes as JSON on one HTTP/1.1 connection, in the format of etcd's gateway. Also serves the version and the health. Event loop. */
+final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
+
+    /** The largest request, in base64. */
+    private static final int BODY_BYTES = 3 << 20;
+
+    /** A connection without calls is closed after this time. */
+    static final int IDLE_SECONDS = 300;
+
+    private static final Pattern PATH = Pattern.compile("/v3(?:beta|alpha)?/(.+)");
+    private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
+
+    private final Routes routes;
+    private final Group group;
+    private @Nullable Call current;
+
+    private JsonGateway(Routes routes, Group group) {
+        this.routes = routes;
+        this.group = group;
+    }
+
+    static void install(Channel channel, Routes routes, Group group) {
+        channel.config()
+                .setWriteBufferWaterMark(
+                        new WriteBufferWaterMark(GrpcMethods.SEND_BUFFER_BYTES / 2, GrpcMethods.SEND_BUFFER_BYTES));
+        channel.pipeline()
+                .addLast(
+                        new IdleStateHandler(0, 0, IDLE_SECONDS),
+                        new HttpServerCodec(),
+                        new HttpServerKeepAliveHandler(),
+                        new HttpObjectAggregator(BODY_BYTES),
+                        new JsonGateway(routes, group));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+        if (isBusy()
+                || !context.channel().isWritable()
+                || request.decoderResult().isFailure()) {
+            // Pipelining is not supported: a watch never ends, and a client that does not read must not fill the
+            // memory.
+            var unused = context.close();
+            return;
+        }
+        Credentials credentials =
+                new Credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION, ""), "", Instant.now());
+        JsonCall call = new JsonCall(
+                context.channel(), credentials, "true".equals(request.headers().get("Grpc-Metadata-hasleader")));
+        current = call;
+        call.run(() -> dispatch(call, request));
+    }
+
+    private void dispatch(JsonCall call, FullHttpRequest request) {
+        String path = request.uri().split("\\?", 2)[0];
+        if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
+            throw EtcdError.own(
+                    Status.PERMISSION_DENIED, "requests from web pages are refused, because any page could send them");
+        } else if (path.equals("/version")) {
+            call.respond(
+                    HttpResponseStatus.OK,
+                    "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
+                            .formatted(ClusterService.VERSION, ClusterService.CLUSTER_VERSION));
+        } else if (path.equals("/health")) {
+            call.await(
+                    Outcome.of(group.readPoint()),
+                    read -> call.respond(
+                            read.isDone() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            "{\"health\":\"" + read.isDone() + "\"}"));
+        } else if (request.method().equals(HttpMethod.POST)) {
+            call.start(routes, route(path), request.content().toString(StandardCharsets.UTF_8));
+        } else {
+            route(path);
+            throw EtcdError.own(Status.UNIMPLEMENTED, "use POST, not " + request.method());
+        }
+    }
+
+    private Route<?> route(String path) {
+        Matcher versioned = PATH.matcher(path);
+        String name = versioned.matches() ? versioned.group(1) : "";
+        return routes.all().stream()
+                .filter(route -> route.paths().contains(name))
+                .findFirst()
+                .orElseThrow(
+                        () -> EtcdError.own(
+                                Status.NOT_FOUND,
+                                "no such path. This port serves etcd's v3 API, /version and /health; metrics are on the node's HTTP port"));
+    }
+
+    private boolean isBusy() {
+        return current != null && !current.isEnded();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (current != null) {
+            context.executor().execute(current::ready);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (current != null) {
+            current.ended();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof IdleStateEvent && !isBusy()) {
+            var unused = context.close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        LOG.debug("closing the connection of {}", context.channel().remoteAddress(), cause);
+        var unused = context.close();
+    }
+}

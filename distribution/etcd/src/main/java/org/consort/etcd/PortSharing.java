@@ -1,0 +1,185 @@
+package org.consort.etcd;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.SocketAddress;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves gRPC and JSON on one port. It takes each new connection from gRPC's server socket, ends TLS, and looks at the first bytes. Only
+ * connections with the preface of HTTP/2 go back to gRPC. Event loop.
+ */
+final class PortSharing extends ChannelInboundHandlerAdapter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PortSharing.class);
+
+    /** "PRI ", with which no request of HTTP/1.1 begins. */
+    private static final int PREFACE = 0x50524920;
+
+    private static final long FIRST_BYTES_SECONDS = 10;
+    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Optional<SslContext> tls;
+    private final int limit;
+    private final BufferLimit buffers;
+    private final Consumer<Channel> json;
+    private final Map<List<SocketAddress>, String> commonNames = new HashMap<>();
+    private int connections;
+    private long nextWarningNanos = System.nanoTime();
+
+    /** @param json adds the handlers for HTTP/1.1 to a connection */
+    PortSharing(Optional<SslContext> tls, EtcdSettings.Limits limits, Consumer<Channel> json) {
+        this.tls = tls;
+        this.limit = limits.connections();
+        this.buffers = new BufferLimit(limits.bufferBytes(), this::warn);
+        this.json = json;
+    }
+
+    /** Creates the one event loop. gRPC registers each connection that it gets, but these already are registered. */
+    static EventLoopGroup newEventLoop() {
+        return new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("consort-etcd", true), NioIoHandler.newFactory()) {
+            @Override
+            public ChannelFuture register(Channel channel) {
+                return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
+            }
+        };
+    }
+
+    ServerChannel newServerChannel() {
+        NioServerSocketChannel server = new NioServerSocketChannel();
+        server.pipeline().addLast(this);
+        return server;
+    }
+
+    /** The name in the verified certificate of a gRPC call's connection; empty if there is none. */
+    String commonName(Attributes call) {
+        return commonNames.isEmpty()
+                ? ""
+                : commonNames.getOrDefault(
+                        Arrays.asList(
+                                call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
+                        "");
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext server, Object accepted) {
+        Channel channel = (Channel) accepted;
+        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        var unused = server.channel().eventLoop().register(channel);
+        if (connections >= limit) {
+            warn("refusing connections, because " + limit + " are open: close some, or raise 'connections.limit'");
+            var unusedToo = channel.close();
+            return;
+        }
+        connections++;
+        var unusedListener = channel.closeFuture().addListener(closed -> connections--);
+        tls.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
+        channel.pipeline().addLast(new Detector(server, channel));
+    }
+
+    private void warn(String text) {
+        if (System.nanoTime() - nextWarningNanos >= 0) {
+            nextWarningNanos = System.nanoTime() + WARNING_NANOS;
+            LOG.warn("etcd front end: {}", text);
+        }
+    }
+
+    private void rememberCertificate(Channel channel) throws InvalidNameException, SSLPeerUnverifiedException {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (handler == null || !handler.engine().getNeedClientAuth()) {
+            return;
+        }
+        List<SocketAddress> ends = List.of(channel.localAddress(), channel.remoteAddress());
+        for (Rdn part :
+                new LdapName(handler.engine().getSession().getPeerPrincipal().getName()).getRdns()) {
+            if (part.getType().equalsIgnoreCase("CN")) {
+                commonNames.put(ends, part.getValue().toString());
+            }
+        }
+        var unused = channel.closeFuture().addListener(closed -> commonNames.remove(ends));
+    }
+
+    /** Keeps the bytes of a connection until it has the handlers for them. */
+    private final class Detector extends ChannelInboundHandlerAdapter {
+
+        private final ChannelHandlerContext server;
+        private final ScheduledFuture<?> timer;
+        private final ByteBuf received = Unpooled.buffer();
+
+        Detector(ChannelHandlerContext server, Channel channel) {
+            this.server = server;
+            this.timer = channel.eventLoop().schedule(() -> channel.close(), FIRST_BYTES_SECONDS, TimeUnit.SECONDS);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message)
+                throws InvalidNameException, SSLPeerUnverifiedException {
+            ByteBuf bytes = (ByteBuf) message;
+            received.writeBytes(bytes);
+            bytes.release();
+            if (received.readableBytes() < Integer.BYTES) {
+                return;
+            }
+            Channel channel = context.channel();
+            if (received.getInt(0) == PREFACE) {
+
+                rememberCertificate(channel);
+                server.fireChannelRead(channel);
+            } else {
+                json.accept(channel);
+            } // Only now, because gRPC sets its own allocator.
+            buffers.add(channel);
+            timer.cancel(false);
+            context.fireChannelRead(received).fireChannelReadComplete();
+            if (!context.isRemoved()) {
+                context.pipeline().remove(this);
+            }
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            timer.cancel(false);
+            context.fireChannelInactive();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause.getCause() instanceof SSLException refused) {
+                warn("the TLS handshake with " + context.channel().remoteAddress() + " failed ("
+                        + refused.getClass().getSimpleName()
+                        + "): check that the client uses https, and has a certificate if 'tls.ca' is set");
+            }
+            var unused = context.close();
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package org.consort.etcd;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.consort.Group;
+import org.consort.etcd.proto.AcquireRequest;
+import org.consort.etcd.proto.AlarmRequest;
+import org.consort.etcd.proto.DeleteRangeRequest;
+import org.consort.etcd.proto.EmptyRequest;
+import org.consort.etcd.proto.GrantPermissionRequest;
+import org.consort.etcd.proto.LeaderRequest;
+import org.consort.etcd.proto.LeaseGrantRequest;
+import org.consort.etcd.proto.LeaseRequest;
+import org.consort.etcd.proto.MemberListRequest;
+import org.consort.etcd.proto.NameRequest;
+import org.consort.etcd.proto.PasswordRequest;
+import org.consort.etcd.proto.ProclaimRequest;
+import org.consort.etcd.proto.PutRequest;
+import org.consort.etcd.proto.RangeRequest;
+import org.consort.etcd.proto.RevisionRequest;
+import org.consort.etcd.proto.RevokePermissionRequest;
+import org.consort.etcd.proto.RoleRequest;
+import org.consort.etcd.proto.TxnRequest;
+import org.consort.etcd.proto.UnlockRequest;
+import org.consort.etcd.proto.UserAddRequest;
+import org.consort.etcd.proto.UserGrantRoleRequest;
+import org.consort.etcd.proto.UserRevokeRoleRequest;
+import org.consort.etcd.proto.WatchRequest;
+
+/** The methods of the API, and what all calls have in common: limits, timeouts, and the wish for a leader. Event loop. */
+final class Routes {
+
+    /** The defaults of etcd. */
+    static final int REQUEST_BYTES = 3 << 19;
+
+    static final Duration TIMEOUT = Duration.ofSeconds(7);
+
+    static final int MOST_CALLS = 1 << 16;
+    private static final String MEMBERSHIP = "a node joins or leaves when it is started or stopped; see docs/etcd.md";
+    private static final EmptyRequest EMPTY = EmptyRequest.getDefaultInstance();
+
+    private final Store store;
+    private final List<Route<?>> all = new ArrayList<>();
+    private final Set<Call> calls = new HashSet<>();
+    private int checksWithoutLeader;
+
+    /** Implements a method that has one request and one response. */
+    private interface Unary<Q> extends BiFunction<Credentials, Q, CompletableFuture<? extends Message>> {}
+
+    Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
+        this.store = store;
+        addKv(new KvService(store, settings.limits().operations(), threads.readers()));
+        AtomicInteger watches = new AtomicInteger();
+        add(
+                "etcdserverpb.Watch/Watch watch",
+                WatchRequest.getDefaultInstance(),
+                true,
+                call -> new WatchStream(call, store, settings.progressInterval(), watches));
+        LeaseService leases = new LeaseService(store);
+        addLease(leases);
+        addElection(new ElectionService(store, leases, threads.readers()));
+        addCluster(cluster);
+        AuthService auth = new AuthService(store, threads.hasher());
+        addAuth(auth);
+        addRoles(auth);
+    }
+
+    List<Route<?>> all() {
+        return all;
+    }
+
+    /** Begins a call. Throws etcd's error if the call is refused. */
+    <Q extends Message> Call.Handler<Q> start(Route<Q> route, Call call) {
+        EtcdError.TOO_MANY_REQUESTS.throwIf(calls.size() >= MOST_CALLS);
+        EtcdError.NO_LEADER.throwIf(call.requiresLeader() && hasNoLeader());
+        calls.add(call);
+        ScheduledFuture<?> timer = call.loop()
+                .schedule(() -> call.run(() -> checkLongCall(route, call)), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        call.whenEnded(() -> {
+            timer.cancel(false);
+            calls.remove(call);
+        });
+        return route.handlers().apply(call);
+    }
+
+    /** Only a stream, or a call that waits for a lock, may last. Its client must have logged in, if that is required. */
+    private void checkLongCall(Route<?> route, Call call) {
+        EtcdError.TIMEOUT.throwIf(!route.streams() && !call.isWaiting());
+        call.await(store.authorize(call.credentials(), access -> {}), users -> {});
+    }
+
+    /** Ends the calls that require a leader if this node has none. Called once a second. A change of the stack blocks the group for less. */
+    void checkLeader() {
+        checksWithoutLeader = store.group().state() == Group.State.ACTIVE ? 0 : checksWithoutLeader + 1;
+        if (hasNoLeader()) {
+            calls.stream()
+                    .filter(Call::requiresLeader)
+                    .toList()
+                    .forEach(call -> call.close(EtcdError.NO_LEADER.status()));
+        }
+    }
+
+    private boolean hasNoLeader() {
+        return checksWithoutLeader > 1 && store.group().state() != Group.State.ACTIVE;
+    }
+
+    private void addKv(KvService kv) {
+        unary("etcdserverpb.KV/Range kv/range", RangeRequest.getDefaultInstance(), kv::range);
+        unary("etcdserverpb.KV/Put kv/put", PutRequest.getDefaultInstance(), kv::put);
+        unary("etcdserverpb.KV/DeleteRange kv/deleterange", DeleteRangeRequest.getDefaultInstance(), kv::delete);
+        unary("etcdserverpb.KV/Txn kv/txn", TxnRequest.getDefaultInstance(), kv::txn);
+        unary("etcdserverpb.KV/Compact kv/compaction", RevisionRequest.getDefaultInstance(), kv::compact);
+    }
+
+    private void addLease(LeaseService leases) {
+        LeaseRequest lease = LeaseRequest.getDefaultInstance();
+        unary("etcdserverpb.Lease/LeaseGrant lease/grant", LeaseGrantRequest.getDefaultInstance(), leases::grant);
+        unary("etcdserverpb.Lease/LeaseRevoke lease/revoke kv/lease/revoke", lease, leases::revoke);
+        add("etcdserverpb.Lease/LeaseKeepAlive lease/keepalive", lease, true, leases::keepAlive);
+        unary("etcdserverpb.Lease/LeaseTimeToLive lease/timetolive kv/lease/timetolive", lease, leases::timeToLive);
+        unary(
+                "etcdserverpb.Lease/LeaseLeases lease/leases kv/lease/leases",
+                EMPTY,
+                (client, request) -> leases.list(client));
+    }
+
+    private void addElection(ElectionService elections) {
+        AcquireRequest acquire = AcquireRequest.getDefaultInstance();
+        add("v3lockpb.Lock/Lock lock/lock", acquire, false, call -> request -> elections.lock(call, request));
+        unary("v3lockpb.Lock/Unlock lock/unlock", UnlockRequest.getDefaultInstance(), elections::unlock);
+        add(
+                "v3electionpb.Election/Campaign election/campaign",
+                acquire,
+                false,
+                call -> request -> elections.campaign(call, request));
+        unary(
+                "v3electionpb.Election/Proclaim election/proclaim",
+                ProclaimRequest.getDefaultInstance(),
+                elections::proclaim);
+        unary("v3electionpb.Election/Resign election/resign", ProclaimRequest.getDefaultInstance(), elections::resign);
+        unary("v3electionpb.Election/Leader election/leader", LeaderRequest.getDefaultInstance(), elections::leader);
+        add(
+                "v3electionpb.Election/Observe election/observe",
+                LeaderRequest.getDefaultInstance(),
+                true,
+                call -> request -> elections.observe(call, request));
+    }
+
+    private void addCluster(ClusterService cluster) {
+        unary(
+                "etcdserverpb.Cluster/MemberList cluster/member/list",
+                MemberListRequest.getDefaultInstance(),
+                (client, request) -> cluster.members(request));
+        unsupported("etcdserverpb.Cluster/MemberAdd cluster/member/add", MEMBERSHIP);
+        unsupported("etcdserverpb.Cluster/MemberRemove cluster/member/remove", MEMBERSHIP);
+        unsupported(
+                "etcdserverpb.Cluster/MemberUpdate cluster/member/update",
+                "change the address in the node's configuration");
+        unsupported(
+                "etcdserverpb.Cluster/MemberPromote cluster/member/promote", "a node votes as soon as it has joined");
+        unary("etcdserverpb.Maintenance/Status maintenance/status", EMPTY, (client, request) -> cluster.status());
+        unary(
+                "etcdserverpb.Maintenance/Alarm maintenance/alarm",
+                AlarmRequest.getDefaultInstance(),
+                (client, request) -> cluster.alarm(request));
+        unary(
+                "etcdserverpb.Maintenance/Defragment maintenance/defragment",
+                EMPTY,
+                (client, request) -> cluster.defragment(client));
+        unary(
+                "etcdserverpb.Maintenance/HashKV maintenance/hash maintenance/hashkv",
+                RevisionRequest.getDefaultInstance(),
+                cluster::hash);
+        unsupported("etcdserverpb.Maintenance/Hash", "there is no database file; use HashKV");
+        unsupported(
+                "etcdserverpb.Maintenance/Snapshot maintenance/snapshot",
+                "there is no file in etcd's format; to copy the keys, use 'etcdctl make-mirror'");
+        unsupported(
+                "etcdserverpb.Maintenance/MoveLeader maintenance/transfer-leadership",
+                "the group elects another leader when you stop this one");
+        unsupported("etcdserverpb.Maintenance/Downgrade maintenance/downgrade", "there is only one version of the API");
+    }
+
+    private void addAuth(AuthService auth) {
+        NameRequest name = NameRequest.getDefaultInstance();
+        PasswordRequest password = PasswordRequest.getDefaultInstance();
+        unary("etcdserverpb.Auth/AuthEnable auth/enable", EMPTY, (client, request) -> auth.enable(client));
+        unary("etcdserverpb.Auth/AuthDisable auth/disable", EMPTY, (client, request) -> auth.disable(client));
+        unary("etcdserverpb.Auth/AuthStatus auth/status", EMPTY, (client, request) -> auth.status());
+        unary(
+                "etcdserverpb.Auth/Authenticate auth/authenticate",
+                password,
+                (client, request) -> auth.authenticate(request));
+        unary("etcdserverpb.Auth/UserAdd auth/user/add", UserAddRequest.getDefaultInstance(), auth::addUser);
+        unary("etcdserverpb.Auth/UserGet auth/user/get", name, auth::user);
+        unary("etcdserverpb.Auth/UserList auth/user/list", EMPTY, (client, request) -> auth.users(client));
+        unary("etcdserverpb.Auth/UserDelete auth/user/delete", name, auth::deleteUser);
+        unary("etcdserverpb.Auth/UserChangePassword auth/user/changepw", password, auth::changePassword);
+    }
+
+    private void addRoles(AuthService auth) {
+        unary(
+                "etcdserverpb.Auth/UserGrantRole auth/user/grant",
+                UserGrantRoleRequest.getDefaultInstance(),
+                auth::grantRole);
+        unary(
+                "etcdserverpb.Auth/UserRevokeRole auth/user/revoke",
+                UserRevokeRoleRequest.getDefaultInstance(),
+                auth::revokeRole);
+        unary("etcdserverpb.Auth/RoleAdd auth/role/add", NameRequest.getDefaultInstance(), auth::addRole);
+        unary("etcdserverpb.Auth/RoleGet auth/role/get", RoleRequest.getDefaultInstance(), auth::role);
+        unary("etcdserverpb.Auth/RoleList auth/role/list", EMPTY, (client, request) -> auth.roles(client));
+        unary("etcdserverpb.Auth/RoleDelete auth/role/delete", RoleRequest.getDefaultInstance(), auth::deleteRole);
+        unary(
+                "etcdserverpb.Auth/RoleGrantPermission auth/role/grant",
+                GrantPermissionRequest.getDefaultInstance(),
+                auth::grantPermission);
+        unary(
+                "etcdserverpb.Auth/RoleRevokePermission auth/role/revoke",
+                RevokePermissionRequest.getDefaultInstance(),
+                auth::revokePermission);
+    }
+
+    private void unsupported(String names, String advice) {
+        String method = names.substring(names.indexOf('/') + 1).split(" ", 2)[0];
+        add(names, EMPTY, false, call -> request -> {
+            throw EtcdError.own(Status.UNIMPLEMENTED, method + " is not supported: " + advice);
+        });
+    }
+
+    private <Q extends Message> void unary(String names, Q prototype, Unary<Q> method) {
+        add(names, prototype, false, call -> request -> {
+            EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize() > REQUEST_BYTES);
+
+            call.await(method.apply(call.credentials(), request), response -> {
+                call.send(response);
+                call.close(Status.OK);
+            });
+        });
+    }
+
+    /** @param names the name for gRPC, and the paths for JSON, separated by spaces */
+    private <Q extends Message> void add(
+            String names, Q prototype, boolean streams, Function<Call, Call.Handler<Q>> handlers) {
+        List<String> words = List.of(names.split(" "));
+        all.add(new Route<>(words.get(0), words.subList(1, words.size()), prototype, streams, handlers));
+    }
+}

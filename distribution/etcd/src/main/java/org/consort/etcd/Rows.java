@@ -1,0 +1,61 @@
+package org.consort.etcd;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.Row;
+import org.consort.etcd.proto.KeyValue;
+
+/** Converts between the keys and rows of the database and those of etcd. */
+final class Rows {
+
+    /** Contains only the empty key, which no row has. */
+    static final KeyRange NONE = KeyRange.only(Key.FIRST);
+
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    private Rows() {}
+
+    static Key key(ByteString bytes) {
+        EtcdError.EMPTY_KEY.throwIf(bytes.isEmpty());
+        return Key.of(bytes.toByteArray());
+    }
+
+    /** The range of a request, whose key must not be empty. */
+    static KeyRange range(ByteString key, ByteString end) {
+        return range(key(key), end);
+    }
+
+    /** Without an end, the range has one key. If the end is a zero byte, the range has no end. */
+    static KeyRange range(Key from, ByteString end) {
+        if (end.isEmpty()) {
+            return KeyRange.only(from);
+        }
+        if (end.equals(ZERO)) {
+            return KeyRange.from(from);
+        }
+        Key to = key(end);
+        return to.compareTo(from) > 0 ? KeyRange.of(from, to) : NONE;
+    }
+
+    static ByteString bytes(Key key) {
+        return UnsafeByteOperations.unsafeWrap(key.bytes());
+    }
+
+    static KeyValue.Builder withoutValue(Row row) {
+        return KeyValue.newBuilder()
+                .setKey(bytes(row.key()))
+                .setCreateRevision(row.createRevision())
+                .setModRevision(row.revision())
+                .setVersion(row.version())
+                .setLease(row.lease());
+    }
+
+    /** Shares the value with the row, which never changes. */
+    static KeyValue keyValue(Row row) {
+        return withoutValue(row)
+                .setValue(UnsafeByteOperations.unsafeWrap(row.value()))
+                .build();
+    }
+}

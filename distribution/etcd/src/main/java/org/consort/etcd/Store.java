@@ -1,0 +1,300 @@
+package org.consort.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.grpc.StatusRuntimeException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.consort.Group;
+import org.consort.RejectedException;
+import org.consort.View;
+import org.consort.database.Comparison;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.DatabaseSnapshot;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LeaseInfo;
+import org.consort.database.RangeResult;
+import org.consort.database.Row;
+import org.consort.database.Transaction;
+import org.consort.etcd.proto.EmptyResponse;
+import org.consort.etcd.proto.ResponseHeader;
+import org.consort.spi.TokenFile;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes the table on behalf of clients. It checks their permissions at the revision that they read or write, so a revoked
+ * permission never lets a later request pass, even at a member that lags. Thread-safe.
+ */
+final class Store {
+
+    /** The table with the users and roles. It has one row for each table that is served. */
+    static final String AUTH = "etcd.auth";
+
+    /** The table with the URLs of the members. */
+    static final String MEMBERS = "etcd.members";
+
+    private static final long JOINED_AGAIN_MILLIS = 250;
+
+    private final Group group;
+    private final Database database;
+    private final String table;
+    private final Key authKey;
+    private final Optional<TokenFile> tokenFile;
+    private final long memberId;
+    private volatile Users cached;
+
+    Store(Group group, EtcdSettings settings) {
+        this.group = group;
+        this.database = group.get(Database.class);
+        this.table = settings.table();
+        this.authKey = Key.of(table);
+        this.tokenFile = settings.credentials()
+                .map(file -> TokenFile.read(file, EtcdSettings.PID, LoggerFactory.getLogger(Store.class)::error));
+        this.memberId = memberId(group.self().name());
+        this.cached = new Users(Optional.empty(), tokenFile);
+    }
+
+    Group group() {
+        return group;
+    }
+
+    Database database() {
+        return database;
+    }
+
+    String table() {
+        return table;
+    }
+
+    /** The key of its row in {@link #AUTH}. */
+    Key authKey() {
+        return authKey;
+    }
+
+    /** A positive number that depends only on the node's name. */
+    static long memberId(String name) {
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits() >>> 1;
+    }
+
+    /** The last view. Throws etcd's error if this node has not joined yet. */
+    View view() {
+        try {
+            return group.view();
+        } catch (IllegalStateException e) {
+            throw EtcdError.NO_LEADER.exception();
+        }
+    }
+
+    /** Whether the replica is unfit for local reads. A member that recovers from its log goes back to its last snapshot. */
+    boolean isJoining() {
+        return group.state() == Group.State.JOINING;
+    }
+
+    /** Runs a task now, or when this node has joined, unless the call ends first. Event loop. */
+    void whenJoined(Call call, Runnable task) {
+        if (isJoining()) {
+            var unused = call.loop()
+                    .schedule(() -> call.run(() -> whenJoined(call, task)), JOINED_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            task.run();
+        }
+    }
+
+    /** The cluster ID changes with the line, because revisions may then be reused. */
+    ResponseHeader header(long revision) {
+        View view = view();
+        return ResponseHeader.newBuilder()
+                .setClusterId(view.line())
+                .setMemberId(memberId)
+                .setRevision(Math.max(1, revision))
+                .setRaftTerm(view.number())
+                .build();
+    }
+
+    ResponseHeader header() {
+        return header(database.revision());
+    }
+
+    EmptyResponse emptyResponse() {
+        return EmptyResponse.newBuilder().setHeader(header()).build();
+    }
+
+    /**
+     * The oldest revision that clients may read or watch from; 0 if nothing was compacted. In etcd, a watch can begin at the compacted
+     * revision. So this is one more than the database's oldest revision, whose own events are gone.
+     */
+    long compactRevision() {
+        long oldest = database.oldestRevision();
+        return oldest == 0 ? 0 : oldest + 1;
+    }
+
+    // Permissions
+
+    Users users(Optional<Row> row) {
+        Users known = cached;
+        if (known.revision() != row.map(Row::revision).orElse(0L)) {
+            known = new Users(row, tokenFile);
+            cached = known;
+        }
+        return known;
+    }
+
+    /** The users in this member's replica, which may lag. */
+    Users localUsers() {
+        return users(database.get(AUTH, authKey));
+    }
+
+    /** Reads the users linearizably. */
+    CompletableFuture<Users> currentUsers() {
+        return withTables(() -> database.read(AUTH, authKey)).thenApply(this::users);
+    }
+
+    /** Checks a client against this member's replica. Before it refuses one, it makes sure that the replica is current. */
+    CompletableFuture<Users> authorize(Credentials credentials, Consumer<Access> check) {
+        UnaryOperator<Users> checked = users -> {
+            check.accept(users.access(credentials));
+            return users;
+        };
+        try {
+            return completedFuture(checked.apply(localUsers()));
+        } catch (StatusRuntimeException refused) {
+            return currentUsers().thenApply(checked);
+        }
+    }
+
+    /** Checks that the client may write all keys of a lease, which it can delete by revoking the lease. */
+    CompletableFuture<?> authorizeLease(Credentials credentials, long id) {
+        return currentUsers().thenCompose(users -> {
+            Access access = users.access(credentials);
+            access.checkWritesAny();
+            return access.isRoot()
+                    ? completedFuture(List.<Key>of())
+                    : withTables(() -> database.lease(table, id)).thenApply(lease -> {
+                        List<Key> keys = lease.map(LeaseInfo::keys).orElse(List.of());
+                        keys.forEach(key -> access.checkWrite(KeyRange.only(key)));
+                        return keys;
+                    });
+        });
+    }
+
+    // Reads
+
+    /**
+     * A read by a client.
+     *
+     * @param revision 0 for the current one
+     * @param limit the number of rows to return; all are counted
+     */
+    record Read(KeyRange range, long revision, int limit, boolean isLinearizable) {}
+
+    /** @param revision the current one, even if an earlier one was read */
+    record Found(RangeResult range, long revision) {}
+
+    /** Reads on the executor, because that takes time in proportion to the range. */
+    CompletableFuture<Found> read(Credentials credentials, Read read, Executor executor) {
+        CompletableFuture<DatabaseSnapshot> opened =
+                read.isLinearizable() ? database.linearizableSnapshot() : completedFuture(database.snapshot());
+        return opened.thenApplyAsync(
+                snapshot -> {
+                    try (snapshot) {
+                        EtcdError.NO_LEADER.throwIf(!read.isLinearizable() && isJoining());
+                        users(scan(snapshot, AUTH, KeyRange.only(authKey), 1).rows().stream()
+                                        .findFirst())
+                                .access(credentials)
+                                .checkRead(read.range());
+                        return new Found(scanAt(snapshot, read), snapshot.revision());
+                    }
+                },
+                executor);
+    }
+
+    private RangeResult scanAt(DatabaseSnapshot current, Read read) {
+        if (read.revision() == 0 || read.revision() == Math.max(1, current.revision())) {
+            return scan(current, table, read.range(), read.limit());
+        }
+        EtcdError.FUTURE_REVISION.throwIf(read.revision() > current.revision());
+        EtcdError.COMPACTED.throwIf(read.revision() < compactRevision());
+        try (DatabaseSnapshot earlier = database.snapshotAt(read.revision())) {
+            return scan(earlier, table, read.range(), read.limit());
+        }
+    }
+
+    /** A table that does not exist yet counts as empty. */
+    private static RangeResult scan(DatabaseSnapshot snapshot, String table, KeyRange range, int limit) {
+        try {
+            List<Row> rows = limit == 0 ? List.of() : snapshot.scan(table, range, limit);
+            return new RangeResult(rows, rows.size() < limit ? rows.size() : snapshot.count(table, range));
+        } catch (RejectedException e) {
+            if (e.errorCode() != DatabaseError.NO_SUCH_TABLE) {
+                throw e;
+            }
+            return new RangeResult(List.of(), 0);
+        }
+    }
+
+    // Writes
+
+    /** Executes a plan in one log entry, and returns its response. */
+    <T> CompletableFuture<T> write(Credentials credentials, Function<TxnPlan, Function<TxnPlan.Results, T>> planner) {
+        TxnPlan plan = new TxnPlan(table);
+        Function<TxnPlan.Results, T> response = planner.apply(plan);
+        return write(credentials, plan).thenApply(response);
+    }
+
+    private CompletableFuture<TxnPlan.Results> write(Credentials credentials, TxnPlan plan) {
+        return authorize(credentials, plan::authorize)
+                .thenCompose(users -> authorizeLeases(credentials, users, plan))
+                .thenCompose(users -> withTables(() -> database.submit(ifUsersAreUnchanged(users, plan))))
+                .thenCompose(commit -> {
+                    TxnPlan.Results results = new TxnPlan.Results(header(commit.databaseRevision()), commit);
+                    // This member has applied the entry, so its replica now has the changed users.
+                    return results.branches().next() ? completedFuture(results) : write(credentials, plan);
+                });
+    }
+
+    /** Otherwise a client could keep the owner of a lease from revoking it, by attaching a key that the owner may not write. */
+    private CompletableFuture<Users> authorizeLeases(Credentials credentials, Users users, TxnPlan plan) {
+        if (plan.leases().isEmpty() || users.access(credentials).isRoot()) {
+            return completedFuture(users);
+        }
+        return CompletableFuture.allOf(plan.leases().stream()
+                        .map(id -> authorizeLease(credentials, id))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> users);
+    }
+
+    private Transaction ifUsersAreUnchanged(Users users, TxnPlan plan) {
+        Comparison unchanged = Comparison.of(AUTH, authKey).revision(Comparison.Operator.EQUAL, users.revision());
+        return Transaction.builder()
+                .branch(List.of(unchanged), plan.steps(), Transaction.builder())
+                .build();
+    }
+
+    /** Makes a request. If a table is missing, it creates the tables, and makes the request again. */
+    <T> CompletableFuture<T> withTables(Supplier<CompletableFuture<T>> request) {
+        return request.get()
+                .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.NO_SUCH_TABLE)
+                        ? CompletableFuture.allOf(create(table), create(AUTH), create(MEMBERS))
+                                .thenCompose(created -> request.get())
+                        : failedFuture(failure));
+    }
+
+    private CompletableFuture<Long> create(String name) {
+        return database.create(name)
+                .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.TABLE_EXISTS)
+                        ? completedFuture(0L)
+                        : failedFuture(failure));
+    }
+}

@@ -1,0 +1,226 @@
+package org.consort.etcd;
+
+import static org.consort.etcd.TestClient.assertFails;
+import static org.consort.etcd.TestClient.bytes;
+import static org.consort.etcd.TestClient.putOf;
+import static org.consort.etcd.TestClient.rangeOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.RowEvent;
+import org.consort.database.Watch;
+import org.consort.database.WatchListener;
+import org.consort.etcd.proto.AuthenticateResponse;
+import org.consort.etcd.proto.Compare;
+import org.consort.etcd.proto.EmptyRequest;
+import org.consort.etcd.proto.GrantPermissionRequest;
+import org.consort.etcd.proto.LockResponse;
+import org.consort.etcd.proto.NameRequest;
+import org.consort.etcd.proto.PasswordRequest;
+import org.consort.etcd.proto.Permission;
+import org.consort.etcd.proto.PutResponse;
+import org.consort.etcd.proto.RequestOp;
+import org.consort.etcd.proto.RoleRequest;
+import org.consort.etcd.proto.TxnRequest;
+import org.consort.etcd.proto.UserAddRequest;
+import org.consort.etcd.proto.UserGrantRoleRequest;
+import org.consort.etcd.proto.WatchCreateRequest;
+import org.consort.etcd.proto.WatchRequest;
+import org.consort.etcd.proto.WatchResponse;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Client a is root. Client b is the user "u", who may read [a, e) and write [a, c). */
+class AuthTest extends ThreeServers {
+
+    private String token;
+
+    @BeforeEach
+    void enable_authentication() {
+        for (String name : List.of("root", "u")) {
+            auth("UserAdd", UserAddRequest.newBuilder().setName(name).setPassword("secret"));
+            auth("RoleAdd", NameRequest.newBuilder().setName(name));
+            auth(
+                    "UserGrantRole",
+                    UserGrantRoleRequest.newBuilder().setUser(name).setRole(name));
+        }
+        permit(Permission.Type.READWRITE, "a", "c");
+        permit(Permission.Type.READ, "c", "e");
+        auth("AuthEnable", EmptyRequest.newBuilder());
+        a.with("token", logIn(a, "root", "secret"));
+        token = logIn(a, "u", "secret");
+        b.with("token", token);
+    }
+
+    @Test
+    void permissions_cover_every_part_of_a_request() {
+        b.put("b", "v");
+        assertEquals(List.of("b"), b.keys(rangeOf("a", "e")));
+        TxnRequest.Builder unusedWrite =
+                TxnRequest.newBuilder().addFailure(RequestOp.newBuilder().setRequestPut(putOf("d", "v")));
+        WatchRequest.Builder watch = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("z")));
+        long lease = a.grant(60);
+        a.put(putOf("z", "v").setLease(lease));
+
+        assertFails(EtcdError.PERMISSION_DENIED, () -> b.range(rangeOf("a", "f")));
+        assertFails(EtcdError.PERMISSION_DENIED, () -> b.txn(unusedWrite));
+        assertFails(
+                EtcdError.PERMISSION_DENIED,
+                () -> b.txn(
+                        TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(bytes("z")))));
+        assertFails(EtcdError.PERMISSION_DENIED, () -> b.revoke(lease));
+        assertFails(EtcdError.PERMISSION_DENIED, () -> b.put(putOf("b", "v").setLease(lease)));
+        assertFails(
+                EtcdError.PERMISSION_DENIED, () -> b.call("etcdserverpb.Auth/AuthDisable", EmptyRequest.newBuilder()));
+        assertTrue(b.watchStream().send(watch).next().getCancelReason().endsWith("permission denied"));
+        assertFails(EtcdError.USER_EMPTY, () -> clients.get(2).put("b", "v"));
+    }
+
+    @Test
+    void a_watch_gets_no_event_that_follows_a_revocation() {
+        var stream = b.watchStream()
+                .send(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("b"))));
+        assertTrue(stream.next().getCreated());
+        a.put("b", "before");
+        assertEquals(1, stream.next().getEventsCount());
+
+        auth("RoleDelete", RoleRequest.newBuilder().setRole("u"));
+        a.put("b", "after");
+
+        WatchResponse last = stream.next();
+        assertEquals(0, last.getEventsCount());
+        assertTrue(last.getCanceled() && last.getCancelReason().endsWith("permission denied"), last.toString());
+    }
+
+    @Test
+    void a_call_without_a_login_or_a_request_does_not_last() {
+        var anonymous = clients.get(2).watchStream();
+        var silent = a.open("v3lockpb.Lock/Lock", LockResponse.getDefaultInstance());
+        var known = a.watchStream();
+
+        assertFails(EtcdError.USER_EMPTY, anonymous::next);
+        assertFails(EtcdError.TIMEOUT, silent::next);
+        assertTrue(known.send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()))
+                .next()
+                .getCreated());
+    }
+
+    @Test
+    void a_write_that_follows_a_revocation_in_the_log_is_refused() {
+        Users users = new Users(database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
+        byte[] revoked = users.stored().toBuilder().removeRoles("u").build().toByteArray();
+        Store store = new Store(consort.group("a"), EtcdSettings.of(Map.of(), Path.of("")));
+        consort.pause("b");
+        consort.pause("c");
+
+        // The replica still has the permission, because nothing can be committed.
+        CompletableFuture<Long> revocation = database().put(Store.AUTH, Key.of("etcd"), revoked);
+        CompletableFuture<PutResponse> write = store.write(
+                new Credentials(token, "", Instant.now()),
+                plan -> plan.put(putOf("b", "v").build()));
+        consort.resume("b");
+        consort.resume("c");
+
+        revocation.join();
+        assertEquals(
+                Status.Code.PERMISSION_DENIED,
+                EtcdError.statusOf(assertThrows(CompletionException.class, write::join))
+                        .getCode());
+        assertEquals(List.of(), a.keys(rangeOf("b", "")));
+    }
+
+    @Test
+    void a_token_ends_with_its_time_or_its_password_and_cannot_be_forged() {
+        Users users = new Users(database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
+        Instant late = Instant.now().plus(Users.TOKEN_LIFETIME).plusSeconds(1);
+        assertFails(EtcdError.INVALID_TOKEN, () -> users.access(new Credentials(token, "", late)));
+        assertFails(
+                EtcdError.INVALID_TOKEN,
+                () -> users.access(new Credentials(token.replaceFirst("^\\w+", "cm9vdA"), "", Instant.now())));
+        assertFails(EtcdError.AUTH_FAILED, () -> logIn(b, "u", "wrong"));
+        assertFails(EtcdError.AUTH_FAILED, () -> logIn(b, "nobody", ""));
+
+        auth("UserChangePassword", PasswordRequest.newBuilder().setName("u").setPassword("other"));
+
+        assertFails(EtcdError.INVALID_TOKEN, () -> b.put("b", "v"));
+    }
+
+    @Test
+    void the_tokens_of_consort_have_their_roles(@TempDir Path folder) throws IOException {
+        Path file = Files.createFile(
+                folder.resolve("tokens"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.write(
+                file,
+                Stream.of("read", "write", "operate")
+                        .map(role -> "x:" + role + " = " + role.repeat(8))
+                        .toList());
+        // The HTTP API protects the table if this row exists.
+        CompletableFuture<Long> marked = new CompletableFuture<>();
+        database()
+                .watch(
+                        Watch.from(database().revision() + 1, Store.AUTH, KeyRange.only(Key.of("other"))),
+                        new WatchListener() {
+                            @Override
+                            public void changed(long at, List<RowEvent> events) {
+                                marked.complete(at);
+                            }
+
+                            @Override
+                            public void compacted(long after, long to) {}
+                        });
+        TestClient client =
+                new TestClient(start(consort.group("a"), Map.of("table", "other", "credentials", file.toString())));
+        clients.add(client);
+
+        assertFails(EtcdError.USER_EMPTY, () -> client.put("k", "v"));
+        client.with("token", logIn(client, "x", "read".repeat(8)));
+        assertFails(EtcdError.PERMISSION_DENIED, () -> client.range(rangeOf("k", "")));
+        assertFails(EtcdError.PERMISSION_DENIED, () -> client.grant(60));
+        assertFails(EtcdError.PERMISSION_DENIED, () -> client.revoke(1));
+        long revision =
+                client.with("token", logIn(client, "x", "write".repeat(8))).put("k", "v");
+        assertFails(EtcdError.PERMISSION_DENIED, () -> client.compact(revision));
+        client.with("token", logIn(client, "x", "operate".repeat(8))).compact(revision);
+        marked.orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    private void permit(Permission.Type type, String from, String to) {
+        Permission.Builder permission =
+                Permission.newBuilder().setPermType(type).setKey(bytes(from)).setRangeEnd(bytes(to));
+        auth(
+                "RoleGrantPermission",
+                GrantPermissionRequest.newBuilder().setName("u").setPerm(permission));
+    }
+
+    private void auth(String method, Message.Builder request) {
+        a.call("etcdserverpb.Auth/" + method, request);
+    }
+
+    private static String logIn(TestClient client, String name, String password) {
+        PasswordRequest.Builder request =
+                PasswordRequest.newBuilder().setName(name).setPassword(password);
+        return client.call("etcdserverpb.Auth/Authenticate", request, AuthenticateResponse.getDefaultInstance())
+                .getToken();
+    }
+}

@@ -1,0 +1,207 @@
+package org.consort.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.consort.etcd.proto.EmptyRequest;
+import org.consort.etcd.proto.RangeResponse;
+import org.consort.etcd.proto.UserAddOptions;
+import org.consort.etcd.proto.UserAddRequest;
+import org.consort.etcd.proto.UserGrantRoleRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** JSON and TLS on the port of gRPC, and the settings of that port. */
+class PortTest extends ThreeServers {
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    @Test
+    void json_has_the_names_and_errors_of_etcds_gateway() throws Exception {
+        assertEquals(
+                200,
+                post("/v3beta/kv/put", "{\"key\":\"aw==\",\"value\":\"dg==\",\"retry\":null}")
+                        .statusCode());
+
+        assertTrue(post("/v3/kv/range", "{\"key\":\"aw==\"}")
+                .body()
+                .matches(".*\"mod_revision\":\"\\d+\",\"version\":\"1\",\"value\":\"dg==\".*"));
+        assertError(404, "etcdserver: requested lease not found", post("/v3/lease/revoke", "{\"ID\":7}"));
+        assertError(400, "invalid body", post("/v3/kv/put", "{\"key\":"));
+        assertError(400, "invalid body", post("/v3/kv/put", "[".repeat(100_000)));
+        assertError(400, "values", post("/v3/kv/put", "{\"x\":[" + "0,".repeat(100_000) + "0]}"));
+        assertError(501, "make-mirror", post("/v3/maintenance/snapshot", ""));
+        assertError(404, "no such path", post("/v2/keys", ""));
+    }
+
+    @Test
+    void a_json_stream_has_one_line_for_each_response() throws Exception {
+        HttpRequest watch =
+                request("/v3/watch", "{\"create_request\":{\"key\":\"aw==\"}}").build();
+        try (Stream<String> body =
+                http.send(watch, HttpResponse.BodyHandlers.ofLines()).body()) {
+            Iterator<String> lines = body.iterator();
+            assertTrue(lines.next().contains("\"created\":true"));
+            b.put("k", "v");
+            assertTrue(lines.next().matches("\\{\"result\":.*\"events\":.*"));
+        }
+        assertEquals(
+                2,
+                post("/v3/lease/keepalive", "{\"ID\":1}{\"ID\":2}")
+                        .body()
+                        .lines()
+                        .count());
+    }
+
+    @Test
+    void a_web_page_cannot_write() throws Exception {
+        HttpRequest put = request("/v3/kv/put", "{\"key\":\"aw==\"}")
+                .header("Origin", "https://example.org")
+                .build();
+
+        assertError(403, "web pages", http.send(put, HttpResponse.BodyHandlers.ofString()));
+    }
+
+    @Test
+    void connections_beyond_the_limit_are_closed() throws IOException {
+        int port = start(consort.group("a"), Map.of("connections.limit", "1")).port();
+        try (Socket first = new Socket("127.0.0.1", port);
+                Socket second = new Socket("127.0.0.1", port)) {
+            assertEquals(-1, second.getInputStream().read());
+            first.getOutputStream().write("GET /health HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertTrue(new String(first.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+                    .endsWith("{\"health\":\"true\"}"));
+        }
+    }
+
+    @Test
+    void a_client_that_does_not_read_its_responses_is_disconnected() throws IOException {
+        EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "8"));
+        a.put("k", "v".repeat(1 << 20));
+        try (TestClient careless = new TestClient(server);
+                TestClient careful = new TestClient(server)) {
+            var idle = careless.watchStream();
+            for (int i = 0; i < 32; i++) {
+                careless.open("etcdserverpb.KV/Range", RangeResponse.getDefaultInstance())
+                        .send(TestClient.rangeOf("k", ""))
+                        .halfClose();
+                assertEquals(1, careful.range(TestClient.rangeOf("k", "")).getCount());
+            }
+
+            assertEquals(
+                    Status.Code.UNAVAILABLE,
+                    assertThrows(StatusRuntimeException.class, idle::next)
+                            .getStatus()
+                            .getCode());
+        }
+    }
+
+    @Test
+    void a_client_certificate_is_required_and_names_the_user(@TempDir Path folder) throws Exception {
+        X509Bundle authority = new CertificateBuilder()
+                .subject("CN=ca")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        X509Bundle root = new CertificateBuilder()
+                .subject("CN=root")
+                .addSanDnsName("localhost")
+                .buildIssuedBy(authority);
+        Path key = Files.writeString(folder.resolve("key"), root.getPrivateKeyPEM());
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        Path certificate = Files.writeString(folder.resolve("certificate"), root.getCertificatePEM());
+        Path ca = Files.writeString(folder.resolve("ca"), authority.getCertificatePEM());
+        int port = start(
+                        consort.group("a"),
+                        Map.of(
+                                "tls.key",
+                                key.toString(),
+                                "tls.certificate",
+                                certificate.toString(),
+                                "tls.ca",
+                                ca.toString()))
+                .port();
+        enableAuthentication();
+        TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder().trustManager(ca.toFile());
+
+        try (TestClient anonymous = new TestClient(NettyChannelBuilder.forAddress("localhost", port, tls.build())
+                        .build());
+                TestClient known = new TestClient(NettyChannelBuilder.forAddress(
+                                "localhost",
+                                port,
+                                tls.keyManager(certificate.toFile(), key.toFile())
+                                        .build())
+                        .build())) {
+            assertEquals(
+                    Status.Code.UNAVAILABLE,
+                    assertThrows(StatusRuntimeException.class, () -> anonymous.put("k", "v"))
+                            .getStatus()
+                            .getCode());
+            known.put("k", "v");
+        }
+    }
+
+    @Test
+    void unsafe_or_wrong_settings_are_refused_with_advice() {
+        assertRefused("closest match: 'port'", Map.of("prot", "1"));
+        assertRefused("set 'advertise'", Map.of("host", "0.0.0.0"));
+        assertRefused("anyone who can reach", Map.of("host", "0.0.0.0", "advertise", "http://node:2379"));
+        assertRefused("belongs to Consort", Map.of("table", "scheduler.jobs"));
+        assertRefused("'credentials' is empty", Map.of("credentials", ""));
+        Map<String, String> taken = Map.of("port", String.valueOf(servers.get(0).port()));
+        assertTrue(assertThrows(IOException.class, () -> EtcdServer.start(consort.group("a"), taken))
+                .getMessage()
+                .contains("cannot listen"));
+    }
+
+    private void enableAuthentication() {
+        a.call(
+                "etcdserverpb.Auth/UserAdd",
+                UserAddRequest.newBuilder()
+                        .setName("root")
+                        .setOptions(UserAddOptions.newBuilder().setNoPassword(true)));
+        a.call(
+                "etcdserverpb.Auth/UserGrantRole",
+                UserGrantRoleRequest.newBuilder().setUser("root").setRole("root"));
+        a.call("etcdserverpb.Auth/AuthEnable", EmptyRequest.newBuilder());
+    }
+
+    private void assertRefused(String advice, Map<String, String> settings) {
+        String message = assertThrows(IllegalArgumentException.class, () -> start(consort.group("a"), settings))
+                .getMessage();
+        assertTrue(message.contains(advice), message);
+    }
+
+    private static void assertError(int status, String text, HttpResponse<String> response) {
+        assertEquals(status, response.statusCode(), response.body());
+        assertTrue(response.body().contains(text), response.body());
+    }
+
+    private HttpResponse<String> post(String path, String body) throws IOException, InterruptedException {
+        return http.send(request(path, body).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpRequest.Builder request(String path, String body) {
+        return HttpRequest.newBuilder(URI.create(servers.get(0).url() + path))
+                .POST(HttpRequest.BodyPublishers.ofString(body));
+    }
+}

@@ -1,0 +1,69 @@
+package org.consort.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.Map;
+import org.consort.Group;
+import org.consort.etcd.proto.WatchCreateRequest;
+import org.consort.etcd.proto.WatchRequest;
+import org.consort.etcd.proto.WatchResponse;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A group on disk, whose members recover from their logs. */
+class RecoveryTest {
+
+    private static final WatchRequest.Builder WATCH = WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(TestClient.bytes("k")));
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(3)
+            .settings(settings ->
+                    EtcdServer.durable(settings).with("policy", "static").with("static.members", "a,b,c"));
+
+    @Test
+    void a_watch_continues_without_duplicates_when_its_member_replays_the_log() throws IOException {
+        try (EtcdServer server = EtcdServer.start(consort.group("a"), Map.of("port", "0"));
+                TestClient client = new TestClient(server)) {
+            TestClient.Exchange<WatchResponse> stream = client.watchStream().send(WATCH);
+            assertTrue(stream.next().getCreated());
+            assertEquals(client.put("k", "before"), stream.next().getHeader().getRevision());
+
+            consort.kill("b");
+            consort.kill("c");
+            consort.start("b");
+            consort.start("c");
+            consort.awaitView("a", "b", "c");
+            consort.awaitState("a", Group.State.ACTIVE);
+            long after = client.put("k", "after");
+
+            WatchResponse next = stream.next();
+            assertEquals(1, next.getEventsCount(), next.toString());
+            assertEquals(after, next.getEvents(0).getKv().getModRevision());
+        }
+    }
+
+    @Test
+    void a_watch_waits_until_its_node_has_joined() throws IOException {
+        consort.kill("c");
+        consort.awaitView("a", "b");
+        consort.pause("a");
+        consort.pause("b");
+        try (EtcdServer server = EtcdServer.start(consort.start("c"), Map.of("port", "0"));
+                TestClient client = new TestClient(server)) {
+            TestClient.Exchange<WatchResponse> stream = client.watchStream().send(WATCH);
+            TestClient.assertFails(
+                    EtcdError.NO_LEADER,
+                    () -> client.range(TestClient.rangeOf("k", "").setSerializable(true)));
+
+            consort.resume("a");
+            consort.resume("b");
+
+            assertTrue(stream.next().getCreated());
+            assertEquals(client.put("k", "v"), stream.next().getHeader().getRevision());
+        }
+    }
+}
