@@ -18,7 +18,7 @@ jdk_home() {
 }
 
 # install_missing COMMAND=PACKAGE...: installs what the build needs. The commands named are installed too where that is
-# possible; without them, tests are skipped.
+# possible; without them, tests are skipped. For a package without a command, name one of its folders.
 install_missing() {
     local missing=() tool
     command -v git >/dev/null || missing+=(git)
@@ -26,7 +26,7 @@ install_missing() {
     jdk_home 17 >/dev/null || missing+=(openjdk-17-jdk-headless)
     if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
         for tool; do
-            command -v "${tool%%=*}" >/dev/null || missing+=("${tool#*=}")
+            command -v "${tool%%=*}" >/dev/null || [ -d "${tool%%=*}" ] || missing+=("${tool#*=}")
         done
     fi
     [ ${#missing[@]} -gt 0 ] || return 0

@@ -1,0 +1,129 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The original etcdctl against {@code consort etcd}. {@code .ci/outside etcd} checks that etcd itself prints the same session. */
+class EtcdTest {
+
+    private static final Path SESSION = Path.of("../etcd/etcdctl-session").toAbsolutePath();
+
+    @TempDir
+    private Path folder;
+
+    private final List<Integer> ports = new ArrayList<>();
+
+    @BeforeEach
+    void start_three_nodes() throws Exception {
+        assumeTrue(
+                Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                        .anyMatch(bin -> Files.isExecutable(Path.of(bin, "etcdctl"))),
+                "etcdctl is not installed; Debian has it in etcd-client");
+        for (int i = 0; i < 3; i++) {
+            ports.add(TestHome.freePort());
+        }
+        consortEtcd(
+                        "--wait",
+                        "150",
+                        "--ports",
+                        ports.stream().map(String::valueOf).collect(Collectors.joining(",")))
+                .expect(0)
+                .says("etcdctl put");
+    }
+
+    @AfterEach
+    void stop_them() throws Exception {
+        consortEtcd("stop");
+    }
+
+    @Test
+    void every_subcommand_prints_what_is_recorded() throws Exception {
+        assertEquals(
+                Files.readString(SESSION.resolveSibling("etcdctl-session.txt")),
+                run(SESSION.toString()).expect(0).output());
+    }
+
+    @Test
+    void keys_leases_and_users_survive_the_death_of_all_nodes_and_http_has_the_same_rows() throws Exception {
+        String lease =
+                run("etcdctl", "lease", "grant", "600").expect(0).output().split(" ", 3)[1];
+        run("etcdctl", "put", "greeting", "hello", "--lease=" + lease).expect(0);
+        at("b", "db", "get", "etcd", "greeting").expect(0).says("hello");
+        run("etcdctl", "user", "add", "root:secret").expect(0);
+        run("etcdctl", "auth", "enable").expect(0);
+
+        for (String name : List.of("a", "b", "c")) {
+            long pid = Long.parseLong(
+                    Files.readString(home(name).resolve("run/consort.pid")).trim());
+            ProcessHandle node = ProcessHandle.of(pid).orElseThrow();
+            node.destroyForcibly();
+            node.onExit().join();
+        }
+        consortEtcd("--wait", "150").expect(0);
+
+        run("etcdctl", "get", "greeting").expect(1).says("user name is empty");
+        run("etcdctl", "--user=root:secret", "lease", "timetolive", lease, "--keys")
+                .expect(0)
+                .says("[greeting]");
+        assertEquals(401, statusWithoutToken("etcd/row?key=greeting"));
+        assertEquals(401, statusWithoutToken("etcd.auth/rows"));
+        assertFalse(Files.readString(home("a").resolve("log/consort.log")).contains("guarantees less"));
+        at("a", "stack", "set", "quorum", "storage=durable", "--security", "authenticated")
+                .expect(0);
+        run("etcdctl", "--user=root:secret", "get", "greeting").expect(0).says("hello");
+    }
+
+    private int statusWithoutToken(String path) throws IOException {
+        Matcher port = Pattern.compile("(?m)^port = (\\d+)")
+                .matcher(Files.readString(home("a").resolve("etc/org.consort.http.cfg")));
+        assertTrue(port.find());
+        URI uri = URI.create("http://127.0.0.1:" + port.group(1) + "/v1/groups/main/tables/" + path);
+        return ((HttpURLConnection) uri.toURL().openConnection()).getResponseCode();
+    }
+
+    private ConsortScript.Result run(String... words) throws Exception {
+        ProcessBuilder command = new ProcessBuilder(words);
+        command.environment()
+                .put(
+                        "ETCDCTL_ENDPOINTS",
+                        ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
+        command.environment().put("ETCDCTL_COMMAND_TIMEOUT", "30s");
+        command.environment().put("ETCDCTL_DIAL_TIMEOUT", "30s");
+        return ConsortScript.run(command, Files.createTempFile(folder, "", ".out"), 180);
+    }
+
+    private ConsortScript.Result consortEtcd(String... words) throws Exception {
+        return ConsortScript.run(
+                Stream.concat(Stream.of("etcd", "--folder", folder.resolve("e").toString()), Stream.of(words))
+                        .toArray(String[]::new));
+    }
+
+    private ConsortScript.Result at(String name, String... words) throws Exception {
+        return ConsortScript.run(
+                Stream.concat(Stream.of(words), Stream.of("--home", home(name).toString()))
+                        .toArray(String[]::new));
+    }
+
+    private Path home(String name) {
+        return folder.resolve("e").resolve(name);
+    }
+}
