@@ -13,8 +13,6 @@ import org.consort.features.machine.FeaturesFactory;
 import org.consort.spi.Settings;
 import org.consort.spi.feature.StoredFeatures;
 import org.consort.spi.model.Model;
-import org.consort.spi.model.StateMachine;
-import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
@@ -72,22 +70,7 @@ final class FeaturesRun extends WrappedFactory implements Application {
     @Override
     public Model create(Settings settings, Group group) {
         Model model = wrapped.create(settings, group);
-        return new Model() {
-            @Override
-            public Object api() {
-                return model.api();
-            }
-
-            @Override
-            public StateMachine machine(StateMachineContext context) {
-                return new FeaturesReplica(FeaturesRun.this, model, context, random.split());
-            }
-
-            @Override
-            public Map<String, Object> detach() {
-                return model.detach();
-            }
-        };
+        return withMachine(model, context -> new FeaturesReplica(this, model, context, random.split()));
     }
 
     @Override

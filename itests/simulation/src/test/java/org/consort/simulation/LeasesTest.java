@@ -13,7 +13,6 @@ import org.consort.spi.model.Entry;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
-import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Test;
@@ -61,17 +60,7 @@ class LeasesTest {
             @Override
             public Model create(Settings settings, Group group) {
                 Model model = wrapped.create(settings, group);
-                return new Model() {
-                    @Override
-                    public Object api() {
-                        return model.api();
-                    }
-
-                    @Override
-                    public StateMachine machine(StateMachineContext context) {
-                        return ignoring(kind, model.machine(context));
-                    }
-                };
+                return withMachine(model, context -> ignoring(kind, model.machine(context)));
             }
         };
     }

@@ -10,8 +10,6 @@ import org.consort.memory.Memory;
 import org.consort.memory.machine.MemoryFactory;
 import org.consort.spi.Settings;
 import org.consort.spi.model.Model;
-import org.consort.spi.model.StateMachine;
-import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.SeededRandom;
 
 /** The shared memory, on which the nodes run one litmus program after the other, each on separate variables. */
@@ -135,20 +133,9 @@ final class LitmusModel extends WrappedFactory {
     @Override
     public Model create(Settings settings, Group group) {
         Model model = wrapped.create(settings, group);
-        return new Model() {
-            @Override
-            public Object api() {
-                return model.api();
-            }
-
-            @Override
-            public Map<String, Object> detach() {
-                return model.detach();
-            }
-
-            @Override
-            public StateMachine machine(StateMachineContext context) {
-                return new ClientDriver(
+        return withMachine(
+                model,
+                context -> new ClientDriver(
                         model.machine(flaw.bend(context)),
                         context,
                         new ClientDriver.Manner(
@@ -156,9 +143,7 @@ final class LitmusModel extends WrappedFactory {
                                 MOST,
                                 () -> thread(group).prompt(group.get(Memory.class)),
                                 () -> {},
-                                flaw.bends()));
-            }
-        };
+                                flaw.bends())));
     }
 
     /** The thread of a node. A node that is started again takes the place of the one before. */

@@ -1,6 +1,11 @@
 package org.consort.simulation;
 
+import java.util.Map;
+import java.util.function.Function;
+import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 
 /** Takes the place of a model that comes with Consort, and adds code of a test around it. */
 abstract class WrappedFactory implements ModelFactory {
@@ -19,5 +24,25 @@ abstract class WrappedFactory implements ModelFactory {
     @Override
     public final Class<?> type() {
         return wrapped.type();
+    }
+
+    /** The same model with another state machine. */
+    static Model withMachine(Model model, Function<StateMachineContext, StateMachine> machine) {
+        return new Model() {
+            @Override
+            public Object api() {
+                return model.api();
+            }
+
+            @Override
+            public StateMachine machine(StateMachineContext context) {
+                return machine.apply(context);
+            }
+
+            @Override
+            public Map<String, Object> detach() {
+                return model.detach();
+            }
+        };
     }
 }
