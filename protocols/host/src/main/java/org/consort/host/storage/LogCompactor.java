@@ -116,8 +116,7 @@ final class LogCompactor {
         SnapshotFile file = new SnapshotFile(disk, epochLog.number(), epochLog.generation());
         context.executors().transfer().execute(() -> {
             try {
-                long bytes = file.write(continues, taken::writeTo);
-                context.executors().storage().execute(() -> publish(file, bytes));
+                publish(file, file.write(continues, taken::writeTo));
             } catch (IOException | RuntimeException | Error e) {
                 // Perhaps writing never began, and nothing has released the snapshot.
                 taken.discard();
@@ -126,7 +125,7 @@ final class LogCompactor {
         });
     }
 
-    /** Storage executor. */
+    /** Transfer executor: deleting the old files can take a quarter of a second, and the log must not wait for that. */
     private void publish(SnapshotFile file, long bytes) {
         try {
             file.publish();
