@@ -1,6 +1,7 @@
 package org.consort.host.epochs;
 
 import org.consort.ProtocolStack;
+import org.consort.host.modules.ProtocolStandIn;
 import org.consort.host.network.NetworkPath;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -11,5 +12,10 @@ public record ResolvedStack(ProtocolFactory factory, Settings settings, NetworkP
     /** How the log names it, if the group runs on this transport. */
     public ProtocolStack over(String transport) {
         return new ProtocolStack(factory.type(), transport, settings.values());
+    }
+
+    /** Whether it certainly keeps no log on disk. The stand-in of a protocol that is being updated can't say that. */
+    public boolean isInMemory() {
+        return !(factory instanceof ProtocolStandIn) && !factory.isDurable(settings);
     }
 }

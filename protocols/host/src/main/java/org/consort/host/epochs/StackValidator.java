@@ -1,7 +1,9 @@
 package org.consort.host.epochs;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.modules.GroupModules;
@@ -28,23 +30,37 @@ public final class StackValidator {
                 .map(f -> new ResolvedStack(f, new Settings("protocol " + of.protocol(), of.settings()), path));
     }
 
-    /** Why a group that runs on one stack in this view can't continue with another one at this node; empty if it can. */
-    public Optional<String> refusal(ProtocolStack wanted, View view, ResolvedStack present) {
+    /**
+     * Why a group that runs on one stack in this view can't continue with another one at this node; empty if it can.
+     *
+     * @param isVoted false if the change is forced, and so is not written to the old log
+     */
+    public Optional<String> refusal(ProtocolStack wanted, View view, ResolvedStack present, boolean isVoted) {
         Optional<ResolvedStack> found = stack(wanted, present.path());
         if (found.isEmpty() || modules.isGivenUp(wanted.protocol())) {
             return Optional.of(notInstalled(wanted.protocol()));
         }
         try {
             found.get().factory().validate(found.get().settings(), view);
-            boolean keeps = present.factory().isDurable(present.settings());
-            return keeps && !isDurable(found.get(), present)
-                    ? Optional.of(
-                            "the group's log is on disk and would become stale: a later start would mistake it for the"
-                                    + " newest; choose a stack with durable storage")
+            boolean deletesLog = present.factory().isDurable(present.settings()) && !isDurable(found.get(), present);
+            return deletesLog && !(isVoted && isExplicit(found.get(), present))
+                    ? Optional.of("the group's log is on disk, and this stack would delete it. To keep the log, use the"
+                            + " settings " + new TreeMap<>(present.settings().values()) + ". To give it up, first"
+                            + " change these settings explicitly and without force, as in 'quorum storage=memory'")
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** An omitted setting returns to its default, which must not delete a log by accident. */
+    private static boolean isExplicit(ResolvedStack next, ResolvedStack present) {
+        Map<String, String> withOmitted = new TreeMap<>(present.settings().values());
+        withOmitted.putAll(next.settings().values());
+        String type = next.factory().type();
+        return type.equals(present.factory().type())
+                && new ResolvedStack(next.factory(), new Settings("protocol " + type, withOmitted), next.path())
+                        .isInMemory();
     }
 
     /** The stand-in of a protocol that is being updated can't say whether it is durable: the next version stores records if the previous one did. */

@@ -96,6 +96,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private Optional<Ending> ending = Optional.empty();
     private boolean restoring;
     private boolean ignoresLog;
+    /** Whether the log ends with a change to a stack that keeps none. See {@code docs/adr/0055-leaving-durable-storage.md}. */
+    private boolean endsInMemory;
+
     private long waitsSinceNanos = Long.MAX_VALUE;
     private long line;
     private long nextSayNanos = Long.MIN_VALUE;
@@ -132,8 +135,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         ignoresLog = line != 0;
         if (!ignoresLog) {
             step = Step.READING;
-            // After all that the previous incarnation has yet to write: a snapshot is written on one executor and
-            // published on the other.
+            // After all that the previous incarnation has yet to write: snapshots on one executor, and
+            // records on the other.
             GroupContext.GroupExecutors executors = context.executors();
             executors.transfer().execute(() -> executors.storage().execute(() -> reader.read(this::logRead)));
         }
@@ -265,11 +268,18 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             context.explain("this node has the group's log up to epoch " + present.epoch() + ", but " + refusal);
             return;
         }
+        ForceAdvice advice = new ForceAdvice(context.name(), state.namedStack());
+        if (endsInMemory) {
+            context.explain("this node's log ends with the change to the stack '" + state.namedStack()
+                    + "', which keeps no log, so it waits for a running member. If no node has kept running, continue"
+                    + " with the state at that change: " + advice.command() + ". Later entries are lost");
+            return;
+        }
         context.explain("this node has the group's log up to epoch " + present.epoch()
                 + " and is recovering the group with the other nodes that have it: "
                 + (present.stalled().isEmpty() ? "" : present.stalled() + "; ")
                 + "it does not found a new group while it has this log. "
-                + new ForceAdvice(context.name(), state.namedStack()).text(Set.of(), Set.of()));
+                + advice.text(Set.of(), Set.of()));
     }
 
     // ---- 5. end the old epochs
@@ -360,6 +370,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         storage.end();
         if (!state.isOnGroupTransport()) {
             transport.followLog();
+        } else if (changed && state.stack().isInMemory()) {
+            // The group may have ordered entries since, or may still be running.
+            endsInMemory = true;
         } else if (changed) {
             recoverNextEpoch(next, nowNanos);
         } else if (next.contains(context.self())) {
@@ -437,11 +450,13 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /**
      * This member comes into the group by joining. A log that an operator's forced change superseded is set aside,
-     * since it may hold what nobody else knows.
+     * since it may hold what nobody else knows. A log of the same line is deleted if the group no longer keeps one.
      */
     public void archiveIfSuperseded(long joined) {
         if (ignoresLog && joined != line) {
             storage.setAside(line);
+        } else if (ignoresLog && state.stack().isInMemory()) {
+            storage.dropAll();
         }
     }
 
@@ -463,7 +478,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** What the log of this node has after the entries that it could recover. */
     public UndeliveredTail salvage() {
-        return last().machine().salvage();
+        return endsInMemory ? UndeliveredTail.NONE : last().machine().salvage();
     }
 
     /** An operator forces the group to continue in this view, with what this node has. */

@@ -299,7 +299,7 @@ public final class ForcedStackChange {
             return Optional.of(security.onlyOperators(by.name()));
         }
         return stack.transport().equals(currentTransport())
-                ? state.refusal(stack, state.viewAlone(0, true))
+                ? state.refusalToForce(stack)
                 : Optional.of(
                         "it runs over transport '" + currentTransport() + "', and a forced change keeps the transport");
     }

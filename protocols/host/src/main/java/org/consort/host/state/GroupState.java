@@ -277,7 +277,12 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Why this member could not continue with another stack in a view; empty if it could. */
     public Optional<String> refusal(ProtocolStack wanted, View view) {
-        return validator.refusal(wanted, view, stack);
+        return validator.refusal(wanted, view, stack, true);
+    }
+
+    /** Why this member could not be forced to continue alone with another stack; empty if it could. */
+    public Optional<String> refusalToForce(ProtocolStack wanted) {
+        return validator.refusal(wanted, viewAlone(0, true), stack, false);
     }
 
     /** The stack as it would run here on this network path; empty if its protocol is not installed. */

@@ -5,7 +5,9 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.consort.host.runtime.Disk;
 
 /**
@@ -57,6 +59,18 @@ public final class LogFiles {
     /** Deletes the files of all epoch logs before this one. */
     public static void dropEpochLogsBefore(Disk disk, long epochLog) throws IOException {
         drop(disk, file -> file.epochLog() < epochLog);
+    }
+
+    /** Deletes all epoch logs that have a snapshot. A crash in between leaves the newest ones, which are a valid log. */
+    static void dropAll(Disk disk) throws IOException {
+        disk.delete(MARK);
+        disk.forceNames();
+        // Oldest first: a node with only an older log would vote in the next epoch as if it had never been there.
+        SortedSet<Long> numbers = new TreeSet<>();
+        disk.names().forEach(name -> LogFileName.snapshotOf(name).ifPresent(file -> numbers.add(file.epochLog())));
+        for (long number : numbers) {
+            dropEpochLogsBefore(disk, number + 1);
+        }
     }
 
     /** Deletes the files of an epoch log's generations before this one. */

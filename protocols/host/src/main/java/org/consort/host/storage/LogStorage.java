@@ -36,6 +36,8 @@ public final class LogStorage implements EpochLog.Owner {
     private @Nullable LogCompactor present;
     private boolean older;
     private boolean awaited;
+    /** Whether the group has changed to a stack in memory, and the log is still on disk. */
+    private boolean isObsolete;
 
     /** @param snapshotStored runs whenever a snapshot is on disk */
     public LogStorage(MemberContext context, Runnable snapshotStored) {
@@ -63,6 +65,7 @@ public final class LogStorage implements EpochLog.Owner {
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
      */
     public Optional<EpochLog> open(ProtocolFactory factory, Settings settings, Protocol machine, boolean continues) {
+        boolean hasLog = isDurable() || isObsolete;
         // The stand-in for a protocol that is being updated keeps no records; the next version will.
         awaited = factory instanceof ProtocolStandIn && isDurable();
         LogCompactor before = present;
@@ -70,6 +73,7 @@ public final class LogStorage implements EpochLog.Owner {
         if (before != null) {
             before.retire();
         }
+        isObsolete = hasLog && !awaited && !factory.isDurable(settings);
         if (awaited || !factory.isDurable(settings)) {
             context.environment().dataDirectory().release(context.name());
             return Optional.empty();
@@ -128,9 +132,9 @@ public final class LogStorage implements EpochLog.Owner {
         }
     }
 
-    /** True between {@link #leaveOlder} and {@link #dropOlder}. */
+    /** Whether {@link #dropOlder} has files to delete although their machines may be gone. */
     public boolean hasOlder() {
-        return older;
+        return older || isObsolete;
     }
 
     /** Closes the epoch logs of machines that are gone. Their files stay. */
@@ -150,16 +154,37 @@ public final class LogStorage implements EpochLog.Owner {
      * more.
      */
     public void dropOlder() {
-        LogCompactor compactor = present;
-        if (compactor == null) {
-            return;
-        }
         leaveOlder();
         older = false;
-        long number = compactor.epochLog().number();
-        folder.executor().execute(() -> {
+        LogCompactor compactor = present;
+        if (compactor != null) {
+            long number = compactor.epochLog().number();
+            drop(() -> LogFiles.dropEpochLogsBefore(disk, number));
+        } else if (isObsolete) {
+            dropAll();
+        }
+    }
+
+    /** The group runs in memory now: deletes what is on disk, but no epoch log that begins later. */
+    public void dropAll() {
+        isObsolete = false;
+        LOG.warn(
+                "CONSORT-H413 group={} the group's stack keeps no log, so the log in {} is deleted. The group loses its"
+                        + " state if all nodes stop",
+                context.name(),
+                disk.where());
+        drop(() -> LogFiles.dropAll(disk));
+    }
+
+    private interface Deletion {
+        void run() throws IOException;
+    }
+
+    /** Snapshots are written on the same executor, so this runs after those of earlier epochs, and before those of later ones. */
+    private void drop(Deletion deletion) {
+        context.executors().transfer().execute(() -> {
             try {
-                LogFiles.dropEpochLogsBefore(disk, number);
+                deletion.run();
             } catch (IOException e) {
                 LOG.warn("CONSORT-H403 group={} old log files can't be deleted: {}", context.name(), e.toString());
             }

@@ -1,0 +1,187 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.consort.Force;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.quorum.QuorumFactory;
+import org.consort.ring.RingFactory;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.check.History;
+import org.consort.testkit.check.Property;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Test;
+
+/** A group with its log on disk changes to a stack in memory, while its nodes crash. See ADR 55. */
+class DurableToMemoryTest {
+
+    private static final ProtocolStack RING = ProtocolStack.of("ring");
+    private static final ProtocolStack QUORUM = ProtocolStack.of("quorum");
+    private static final ProtocolStack MEMORY = QUORUM.with("storage", "memory");
+    private static final ProtocolStack DURABLE = QUORUM.with("storage", "durable");
+    private static final List<String> NODES = List.of("a", "b", "c");
+    private static final long CHANGE_MILLIS = 400;
+
+    /** Snapshots are frequent, so that some are being written at the change. No node may stay blocked. */
+    private static final ClusterSim.Plan PLAN = new ClusterSim.Plan(
+            List.of(new QuorumFactory(), new RingFactory()),
+            List.of(),
+            Map.of("storage.log.bytes", "4096", "storage.segment.bytes", "4096"),
+            Optional.of(left -> false));
+
+    /** How a group continues after all its nodes were killed. */
+    private enum Restart {
+        RECOVERED,
+        FORCED,
+        EMPTY
+    }
+
+    @Test
+    void a_log_is_not_given_up_by_an_omitted_setting_or_by_force() {
+        for (Fault mistake : List.of(
+                new Fault.Restack("b", QUORUM),
+                new Fault.Restack("b", RING),
+                new Fault.Force("b", MEMORY, Force.EVEN_IF_ORDERING))) {
+            History history = run(1, List.of(at(CHANGE_MILLIS, mistake), at(1_500, new Fault.KillAll(true, 100))));
+            assertEquals(Restart.RECOVERED, restart(history), mistake.toString());
+        }
+    }
+
+    @Test
+    void a_member_may_crash_at_any_moment_and_no_log_is_left() {
+        for (long seed : seeds()) {
+            List<Schedule.Timed> faults = changesAndOneCrash(seed);
+            History history = run(seed, faults);
+            assertTrue(hasReached(history, 3), "seed " + seed);
+
+            faults.add(at(4_000, new Fault.KillAll(seed % 2 == 0, 100)));
+            assertEquals(Restart.EMPTY, restart(run(seed, faults)), "seed " + seed);
+        }
+    }
+
+    /** The new log may begin while the old one is being deleted. */
+    @Test
+    void a_group_that_returns_to_disk_keeps_its_new_log() {
+        for (long seed : seeds()) {
+            SeededRandom random = new SeededRandom(seed);
+            History history = run(
+                    seed,
+                    List.of(
+                            at(CHANGE_MILLIS, new Fault.Restack("a", MEMORY)),
+                            at(CHANGE_MILLIS, new Fault.DiskSlow("b", random.between(1, 20_000), 600)),
+                            at(CHANGE_MILLIS + random.between(5, 300), new Fault.Restack("b", DURABLE)),
+                            at(1_200, new Fault.Restack("c", DURABLE)),
+                            at(2_000, new Fault.KillAll(true, 100))));
+            assertEquals(Restart.RECOVERED, restart(history), "seed " + seed);
+        }
+    }
+
+    @Test
+    void an_old_log_is_never_taken_for_the_current_state() {
+        Set<Restart> seen = EnumSet.noneOf(Restart.class);
+        for (long seed : seeds()) {
+            SeededRandom random = new SeededRandom(seed);
+            List<Schedule.Timed> faults = new ArrayList<>(List.of(
+                    at(CHANGE_MILLIS, new Fault.Restack("a", MEMORY)),
+                    at(
+                            CHANGE_MILLIS + (random.between(0, 400) >> random.between(0, 6)),
+                            new Fault.KillAll(random.chance(0.5), 300))));
+            if (random.chance(0.5)) {
+                // They don't hear that the other one has begun the new epoch, and so keep their logs for longer.
+                faults.add(at(CHANGE_MILLIS, new Fault.Cut("b", "c", 500)));
+                faults.add(at(CHANGE_MILLIS, new Fault.Cut("c", "b", 500)));
+            }
+            // The operator tries each node. Only a node that waits with a log accepts the command.
+            long millis = 5_000;
+            for (ProtocolStack stack : seed % 2 == 0 ? List.of(DURABLE) : List.of(MEMORY, DURABLE)) {
+                for (String who : NODES) {
+                    faults.add(at(millis += 500, new Fault.Force(who, stack, Force.IF_BLOCKED)));
+                }
+            }
+            History history = run(seed, faults);
+            Restart restart = restart(history);
+            assertTrue(
+                    restart != Restart.EMPTY || hasReached(history, 2), "the log was deleted too early, seed " + seed);
+            seen.add(restart);
+        }
+        assertEquals(EnumSet.allOf(Restart.class), seen);
+    }
+
+    /** The node is back during the change, or after it with a log that lacks it. A change that was lost with a member is repeated. */
+    private static List<Schedule.Timed> changesAndOneCrash(long seed) {
+        SeededRandom random = new SeededRandom(seed);
+        int victim = (int) random.between(0, 2);
+        String operator = NODES.get((victim + 1) % NODES.size());
+        long crashMillis = CHANGE_MILLIS + ((random.between(0, 400) - 100) >> random.between(0, 5));
+        return new ArrayList<>(List.of(
+                at(CHANGE_MILLIS, new Fault.Restack(operator, MEMORY)),
+                at(crashMillis, new Fault.Crash(NODES.get(victim), random.chance(0.7), random.between(1, 1_000))),
+                at(2_500, new Fault.Restack(operator, RING))));
+    }
+
+    private static boolean hasReached(History history, long epoch) {
+        return history.all(Event.Delivered.class).stream().anyMatch(entry -> entry.epoch() >= epoch);
+    }
+
+    /** Checks that a restart lost only what it may lose. */
+    private static Restart restart(History history) {
+        // The simulator stops recording when a group is founded again.
+        if (history.all(Event.Stood.class).isEmpty()) {
+            return Restart.EMPTY;
+        }
+        Optional<View> forced = history.all(Event.Began.class).stream()
+                .map(Event.Began::view)
+                .filter(view -> View.forces(view.line()) > 0)
+                .findFirst();
+        if (forced.isEmpty()) {
+            History durable = new History(new History.Rules(false, false, true, false));
+            history.events().forEach(durable::add);
+            assertEquals(Optional.empty(), Property.firstViolation(durable));
+            return Restart.RECOVERED;
+        }
+        for (Event.Settled settled : history.all(Event.Settled.class)) {
+            if (settled.outcome() instanceof Outcome.Done<?> done
+                    && done.receipt().epoch() == 1) {
+                assertTrue(done.receipt().index() < forced.get().index(), settled + " was on disk, but is lost");
+            }
+        }
+        return Restart.FORCED;
+    }
+
+    private static History run(long seed, List<Schedule.Timed> faults) {
+        Schedule schedule = Schedule.quiet(seed, NODES.size())
+                .policy(seed % 3 == 0 ? View.Policy.STATIC : View.Policy.MAJORITY)
+                .settings(DURABLE.settings())
+                .load(new Schedule.Load(3_000, 10_000, 100, 1))
+                .alsoFaults(faults);
+        SimResult result = ClusterSim.run(PLAN, schedule);
+        result.orThrow("DurableToMemoryTest, seed " + seed);
+        return result.history();
+    }
+
+    private static long[] seeds() {
+        long count = Long.getLong("consort.forced", 60);
+        long fresh = System.currentTimeMillis() << 10;
+        System.out.println("DurableToMemoryTest: fresh seeds from " + fresh);
+        return LongStream.concat(LongStream.rangeClosed(1, count), LongStream.range(fresh, fresh + count / 6))
+                .toArray();
+    }
+
+    private static Schedule.Timed at(long millis, Fault fault) {
+        return new Schedule.Timed(millis, fault);
+    }
+}
