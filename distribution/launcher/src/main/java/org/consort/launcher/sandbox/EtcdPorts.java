@@ -21,7 +21,6 @@ record EtcdPorts(List<Integer> ports) {
 
     private static final String FILE = "org.consort.etcd";
     private static final String USUAL = "2379,22379,32379";
-    private static final int MOST = 9;
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The ports of the option {@code --ports}, or those that the members already have, or the usual ones. */
@@ -35,11 +34,12 @@ record EtcdPorts(List<Integer> ports) {
         checkComplete(existing);
         List<String> words = List.of(
                 option.orElse(known.isEmpty() ? USUAL : String.join(",", known)).split(",", -1));
-        if (words.size() > MOST
+        if (words.size() > Sandbox.MOST_MEMBERS
                 || words.stream().distinct().count() < words.size()
                 || !words.stream()
                         .allMatch(word -> word.matches("[1-9]\\d{0,4}") && Integer.parseInt(word) <= 65_535)) {
-            throw new IllegalArgumentException("--ports must be 1 to " + MOST + " different ports, such as " + USUAL);
+            throw new IllegalArgumentException(
+                    "--ports must be 1 to " + Sandbox.MOST_MEMBERS + " different ports, such as " + USUAL);
         }
         if (!known.isEmpty() && !known.equals(words)) {
             throw new IllegalArgumentException("these nodes already have the ports " + String.join(",", known)

@@ -23,7 +23,7 @@ public final class Sandbox {
     private static final int WRONG = 2;
 
     private static final int USUAL_MEMBERS = 3;
-    private static final int MOST_MEMBERS = 9;
+    static final int MOST_MEMBERS = 9;
     private static final int STOP_SECONDS = 20;
     private static final int USUAL_WAIT_SECONDS = 60;
 
