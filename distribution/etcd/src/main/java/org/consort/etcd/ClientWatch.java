@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One watch of a client. If the client reads too slowly, the watch stops listening, and later resumes from the database's history. So a slow
- * client costs no memory, and misses no event without being told. Event loop.
+ * client holds at most one revision in memory, and misses no event without being told. Event loop.
  */
 final class ClientWatch {
 

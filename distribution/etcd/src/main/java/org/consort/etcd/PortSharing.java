@@ -152,12 +152,12 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
             }
             Channel channel = context.channel();
             if (received.getInt(0) == PREFACE) {
-
                 rememberCertificate(channel);
                 server.fireChannelRead(channel);
             } else {
                 json.accept(channel);
-            } // Only now, because gRPC sets its own allocator.
+            }
+            // Only now, because gRPC sets its own allocator.
             buffers.add(channel);
             timer.cancel(false);
             context.fireChannelRead(received).fireChannelReadComplete();

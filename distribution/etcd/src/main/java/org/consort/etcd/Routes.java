@@ -242,7 +242,6 @@ final class Routes {
     private <Q extends Message> void unary(String names, Q prototype, Unary<Q> method) {
         add(names, prototype, false, call -> request -> {
             EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize() > REQUEST_BYTES);
-
             call.await(method.apply(call.credentials(), request), response -> {
                 call.send(response);
                 call.close(Status.OK);

@@ -39,7 +39,6 @@ final class Comparisons {
         for (RowVersions versions : table.rows(from, to).values()) {
             @Nullable RowVersion row = budget.rowAt(versions, Long.MAX_VALUE);
             if (row != null) {
-
                 isEmpty = false;
                 if (!accepts(operator, compare(row, field, number, value))) {
                     return false;
