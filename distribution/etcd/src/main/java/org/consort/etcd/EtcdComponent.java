@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.consort.Group;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -37,10 +39,11 @@ public final class EtcdComponent {
     @Activate
     public EtcdComponent(
             BundleContext context,
+            @Reference ConfigurationAdmin admin,
             Map<String, Object> configuration,
             @Reference(cardinality = ReferenceCardinality.AT_LEAST_ONE, policyOption = ReferencePolicyOption.GREEDY)
                     List<Group> groups)
-            throws IOException {
+            throws IOException, InvalidSyntaxException {
         Map<String, String> values = new HashMap<>();
         configuration.forEach(
                 (name, value) -> values.put(name, String.valueOf(value).trim()));
@@ -54,7 +57,7 @@ public final class EtcdComponent {
                 .orElseThrow(() -> new IllegalArgumentException(
                         EtcdSettings.PID + ": this node is not in group '" + name + "': set 'group' to one of "
                                 + groups.stream().map(Group::name).toList()));
-        this.server = EtcdServer.start(group, settings);
+        this.server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin));
     }
 
     /** Closes the port. */

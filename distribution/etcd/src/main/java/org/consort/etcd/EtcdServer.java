@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.GroupSettings;
@@ -65,7 +66,7 @@ public final class EtcdServer implements AutoCloseable {
                 .build()
                 .start();
         this.url = settings.url(server.getPort());
-        var unused = threads.loop().scheduleWithFixedDelay(() -> check(routes, cluster), 0, 1, TimeUnit.SECONDS);
+        var unused = threads.loop().scheduleWithFixedDelay(() -> check(store, routes, cluster), 0, 1, TimeUnit.SECONDS);
         LOG.info("group={} serves table '{}' to etcd clients at {}", group.name(), settings.table(), url);
     }
 
@@ -77,11 +78,13 @@ public final class EtcdServer implements AutoCloseable {
      * @throws IOException if the port can't be opened
      */
     public static EtcdServer start(Group group, Map<String, String> settings) throws IOException {
-        return start(group, EtcdSettings.of(Map.copyOf(settings), Path.of("")));
+        return start(
+                group, EtcdSettings.of(Map.copyOf(settings), Path.of("")), CompletableFuture.completedFuture(group));
     }
 
-    static EtcdServer start(Group group, EtcdSettings settings) throws IOException {
-        Store store = new Store(group, settings);
+    /** @param stackChosen writes wait until this is complete */
+    static EtcdServer start(Group group, EtcdSettings settings, CompletableFuture<?> stackChosen) throws IOException {
+        Store store = new Store(group, settings, stackChosen);
         Threads threads = Threads.start();
         try {
             return new EtcdServer(store, settings, threads);
@@ -122,10 +125,10 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    private void check(Routes routes, ClusterService cluster) {
+    private void check(Store store, Routes routes, ClusterService cluster) {
         routes.checkLeader();
         cluster.announce(url);
-        String warning = weakness(group);
+        String warning = store.isStackChosen() ? weakness(group) : "";
         if (!warning.isEmpty() && !warning.equals(lastWarning)) {
             LOG.warn("group={} guarantees less than etcd clients expect: {}; see docs/etcd.md", group.name(), warning);
         }

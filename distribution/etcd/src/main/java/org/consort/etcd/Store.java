@@ -48,6 +48,7 @@ final class Store {
     private static final long JOINED_AGAIN_MILLIS = 250;
 
     private final Group group;
+    private final CompletableFuture<?> stackChosen;
     private final Database database;
     private final String table;
     private final Key authKey;
@@ -55,8 +56,10 @@ final class Store {
     private final long memberId;
     private volatile Users cached;
 
-    Store(Group group, EtcdSettings settings) {
+    /** @param stackChosen writes wait until this is complete */
+    Store(Group group, EtcdSettings settings, CompletableFuture<?> stackChosen) {
         this.group = group;
+        this.stackChosen = stackChosen;
         this.database = group.get(Database.class);
         this.table = settings.table();
         this.authKey = Key.of(table);
@@ -68,6 +71,11 @@ final class Store {
 
     Group group() {
         return group;
+    }
+
+    /** False while the group may be changing to its {@link DefaultStack}. */
+    boolean isStackChosen() {
+        return stackChosen.isDone();
     }
 
     Database database() {
@@ -284,7 +292,7 @@ final class Store {
 
     /** Makes a request. If a table is missing, it creates the tables, and makes the request again. */
     <T> CompletableFuture<T> withTables(Supplier<CompletableFuture<T>> request) {
-        return request.get()
+        return (isStackChosen() ? request.get() : stackChosen.thenCompose(chosen -> request.get()))
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.NO_SUCH_TABLE)
                         ? CompletableFuture.allOf(create(table), create(AUTH), create(MEMBERS))
                                 .thenCompose(created -> request.get())

@@ -129,7 +129,8 @@ class AuthTest extends ThreeServers {
     void a_write_that_follows_a_revocation_in_the_log_is_refused() {
         Users users = new Users(database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
         byte[] revoked = users.stored().toBuilder().removeRoles("u").build().toByteArray();
-        Store store = new Store(consort.group("a"), EtcdSettings.of(Map.of(), Path.of("")));
+        Store store = new Store(
+                consort.group("a"), EtcdSettings.of(Map.of(), Path.of("")), CompletableFuture.completedFuture(0));
         consort.pause("b");
         consort.pause("c");
 
