@@ -3,7 +3,8 @@
 //	load ENDPOINTS WRITERS SECONDS [PID]
 //
 // With a PID, it kills that process after a second. Writers then give up on a put after 50 ms and send another one, so that the
-// longest gap is that of the cluster, not that of a lost request.
+// longest gap is that of the cluster, not that of a lost request. Gaps that begin more than a second after the kill are reported
+// separately: a virtual machine with free page reporting stalls two seconds after any large process has ended.
 package main
 
 import (
@@ -44,10 +45,11 @@ func main() {
 	var lock sync.Mutex
 	var writers sync.WaitGroup
 	var latencies []time.Duration
-	var gap time.Duration
+	var gap, laterGap time.Duration
 	failed := 0
 	value := strings.Repeat("v", 256)
 	last := time.Now()
+	later := last.Add(2 * time.Second)
 	end := last.Add(time.Duration(number(3)) * time.Second)
 	for writer := 0; writer < number(2); writer++ {
 		writers.Add(1)
@@ -60,8 +62,12 @@ func main() {
 				cancel()
 				lock.Lock()
 				now := time.Now()
-				if now.Sub(last) > gap {
-					gap = now.Sub(last)
+				longest := &gap
+				if last.After(later) {
+					longest = &laterGap
+				}
+				if now.Sub(last) > *longest {
+					*longest = now.Sub(last)
 				}
 				if err == nil {
 					latencies = append(latencies, now.Sub(began))
@@ -75,6 +81,6 @@ func main() {
 	}
 	writers.Wait()
 	sort.Slice(latencies, func(i, j int) bool { return latencies[i] < latencies[j] })
-	fmt.Printf(`{"puts_per_second": %d, "median_ms": %.3f, "gap_ms": %d, "failed": %d}`+"\n",
-		len(latencies)/number(3), latencies[len(latencies)/2].Seconds()*1000, gap.Milliseconds(), failed)
+	fmt.Printf(`{"puts_per_second": %d, "median_ms": %.3f, "gap_ms": %d, "later_gap_ms": %d, "failed": %d}`+"\n",
+		len(latencies)/number(3), latencies[len(latencies)/2].Seconds()*1000, gap.Milliseconds(), laterGap.Milliseconds(), failed)
 }
