@@ -105,13 +105,7 @@ class DurableToMemoryTest {
                 faults.add(at(CHANGE_MILLIS, new Fault.Cut("b", "c", 500)));
                 faults.add(at(CHANGE_MILLIS, new Fault.Cut("c", "b", 500)));
             }
-            // The operator tries each node. Only a node that waits with a log accepts the command.
-            long millis = 5_000;
-            for (ProtocolStack stack : seed % 2 == 0 ? List.of(DURABLE) : List.of(MEMORY, DURABLE)) {
-                for (String who : NODES) {
-                    faults.add(at(millis += 500, new Fault.Force(who, stack, Force.IF_BLOCKED)));
-                }
-            }
+            faults.addAll(operator(seed));
             History history = run(seed, faults);
             Restart restart = restart(history);
             assertTrue(
@@ -119,6 +113,53 @@ class DurableToMemoryTest {
             seen.add(restart);
         }
         assertEquals(EnumSet.allOf(Restart.class), seen);
+    }
+
+    /** Two nodes recover up to the change, while the third one may be running beyond it. */
+    @Test
+    void a_majority_that_restarts_does_not_continue_beside_a_running_member() {
+        for (long seed : seeds()) {
+            SeededRandom random = new SeededRandom(seed);
+            long crashMillis = CHANGE_MILLIS + random.between(0, 40);
+            List<Schedule.Timed> faults = new ArrayList<>(List.of(
+                    at(CHANGE_MILLIS, new Fault.Restack("a", MEMORY)),
+                    at(CHANGE_MILLIS, new Fault.Cut("b", "c", 100)),
+                    at(CHANGE_MILLIS, new Fault.Cut("c", "b", 100)),
+                    at(crashMillis, new Fault.Kill("b", false, Fault.DiskFate.KEPT, 100)),
+                    at(crashMillis, new Fault.Kill("c", false, Fault.DiskFate.KEPT, 100)),
+                    at(crashMillis, new Fault.Split(Set.of("a"), random.between(1, 3_000)))));
+            faults.addAll(operator(seed));
+            History history = run(seed, faults);
+            if (!hasNewLine(history)) {
+                assertNothingIsLost(history);
+            }
+        }
+    }
+
+    /** Tries each node. Only one that is blocked, or waits with a log, accepts the command. */
+    private static List<Schedule.Timed> operator(long seed) {
+        List<Schedule.Timed> commands = new ArrayList<>();
+        for (ProtocolStack stack : seed % 2 == 0 ? List.of(DURABLE) : List.of(MEMORY, DURABLE)) {
+            for (String who : NODES) {
+                commands.add(at(6_000 + 500L * commands.size(), new Fault.Force(who, stack, Force.IF_BLOCKED)));
+            }
+        }
+        return commands;
+    }
+
+    private static boolean hasNewLine(History history) {
+        return history.all(Event.Began.class).stream()
+                        .map(began -> began.view().line())
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    /** Checks the history with the strictest rules, which a schedule with an operator does not get. */
+    private static void assertNothingIsLost(History history) {
+        History durable = new History(new History.Rules(false, false, true, false));
+        history.events().forEach(durable::add);
+        assertEquals(Optional.empty(), Property.firstViolation(durable));
     }
 
     /** The node is back during the change, or after it with a log that lacks it. A change that was lost with a member is repeated. */
@@ -148,9 +189,7 @@ class DurableToMemoryTest {
                 .filter(view -> View.forces(view.line()) > 0)
                 .findFirst();
         if (forced.isEmpty()) {
-            History durable = new History(new History.Rules(false, false, true, false));
-            history.events().forEach(durable::add);
-            assertEquals(Optional.empty(), Property.firstViolation(durable));
+            assertNothingIsLost(history);
             return Restart.RECOVERED;
         }
         for (Event.Settled settled : history.all(Event.Settled.class)) {

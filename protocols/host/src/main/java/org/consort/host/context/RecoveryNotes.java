@@ -185,9 +185,10 @@ public final class RecoveryNotes {
         int forces = View.forces(other);
         return line == 0 || line == other || forces > 0 && forces >= View.forces(line)
                 ? Optional.empty()
-                : Optional.of("the running group is not the one whose log this node has in " + where
-                        + ": it was founded again, perhaps by a node that had lost its log, or it has changed to a stack"
-                        + " in memory. If this log has the state that you need, stop that group and start the nodes"
-                        + " that have the log. Move the log away only if nobody needs its contents");
+                : Optional.of(
+                        "the running group is not the one whose log this node has in " + where
+                                + ": it was founded again, perhaps by a node that had lost its log, or it has changed to a stack"
+                                + " in memory. To use this log, stop that group and start the nodes that have the log; a group in"
+                                + " memory then loses its state. To join that group, move the log away, but only if nobody needs its contents");
     }
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.GroupContext;
@@ -96,8 +97,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private Optional<Ending> ending = Optional.empty();
     private boolean restoring;
     private boolean ignoresLog;
-    /** Whether the log ends with a change to a stack that keeps none. See {@code docs/adr/0055-leaving-durable-storage.md}. */
-    private boolean endsInMemory;
+    /** The log's own stack, if the log ends with a change to a stack in memory. See {@code docs/adr/0055-leaving-durable-storage.md}. */
+    private Optional<ProtocolStack> durableStack = Optional.empty();
 
     private long waitsSinceNanos = Long.MAX_VALUE;
     private long line;
@@ -268,18 +269,19 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             context.explain("this node has the group's log up to epoch " + present.epoch() + ", but " + refusal);
             return;
         }
-        ForceAdvice advice = new ForceAdvice(context.name(), state.namedStack());
-        if (endsInMemory) {
+        if (durableStack.isPresent()) {
             context.explain("this node's log ends with the change to the stack '" + state.namedStack()
-                    + "', which keeps no log, so it waits for a running member. If no node has kept running, continue"
-                    + " with the state at that change: " + advice.command() + ". Later entries are lost");
+                    + "', which keeps no log, so it waits for a running member. Start all nodes. If none of them is a"
+                    + " member then, continue with the state at that change, without the later entries: "
+                    + new ForceAdvice(context.name(), durableStack.get()).command());
             return;
         }
         context.explain("this node has the group's log up to epoch " + present.epoch()
                 + " and is recovering the group with the other nodes that have it: "
                 + (present.stalled().isEmpty() ? "" : present.stalled() + "; ")
-                + "it does not found a new group while it has this log. "
-                + advice.text(Set.of(), Set.of()));
+                + "it does not found a new group while it has this log. A node that is back without its log has not"
+                + " returned. "
+                + new ForceAdvice(context.name(), state.namedStack()).text(Set.of(), Set.of()));
     }
 
     // ---- 5. end the old epochs
@@ -321,7 +323,10 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     public void deliver(RecoveringEpoch by, Block block, long firstIndex) {
         if (block.level() == Delivery.ATOMIC && ending.isEmpty()) {
             state.replay(block, firstIndex, by.epoch());
+            ResolvedStack before = state.stack();
             if (state.followChange()) {
+                durableStack = Optional.of(before.over(""))
+                        .filter(stack -> state.stack().isInMemory());
                 ending = Optional.of(new Ending(state.view(), true));
             }
         }
@@ -370,9 +375,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         storage.end();
         if (!state.isOnGroupTransport()) {
             transport.followLog();
-        } else if (changed && state.stack().isInMemory()) {
+        } else if (changed && durableStack.isPresent()) {
             // The group may have ordered entries since, or may still be running.
-            endsInMemory = true;
+            LOG.info("group={} member={} log=ends stack=\"{}\"", context.name(), context.self(), state.namedStack());
         } else if (changed) {
             recoverNextEpoch(next, nowNanos);
         } else if (next.contains(context.self())) {
@@ -478,7 +483,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** What the log of this node has after the entries that it could recover. */
     public UndeliveredTail salvage() {
-        return endsInMemory ? UndeliveredTail.NONE : last().machine().salvage();
+        return durableStack.isPresent()
+                ? UndeliveredTail.NONE
+                : last().machine().salvage();
     }
 
     /** An operator forces the group to continue in this view, with what this node has. */
