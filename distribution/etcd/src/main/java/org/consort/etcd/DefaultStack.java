@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupSettings;
@@ -13,12 +15,16 @@ import org.consort.ProtocolStack;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives a container's group etcd's durability if nobody has chosen its stack. */
 final class DefaultStack {
 
+    private static final Logger LOG = LoggerFactory.getLogger(DefaultStack.class);
     private static final ProtocolStack DURABLE = ProtocolStack.of("quorum").with("storage", "durable");
+    private static final int ATTEMPTS = 10;
+    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
 
     private DefaultStack() {}
 
@@ -31,23 +37,29 @@ final class DefaultStack {
                 .anyMatch(group.name()::equals);
         return isChosen
                 ? completedFuture(group)
-                : group.joined().thenCompose(view -> propose(group)).handle((result, left) -> group);
+                : group.joined().thenCompose(view -> propose(group, ATTEMPTS)).handle((result, left) -> group);
     }
 
-    /** The stack may have been chosen at another node, when the group was founded or later. */
-    private static CompletableFuture<?> propose(Group group) {
+    /** Nodes that start together all propose it, and the group refuses all but one. The others ask again, until they see the change. */
+    private static CompletableFuture<Group> propose(Group group, int attempts) {
         if (group.epoch() > 1
                 || !group.stack()
                         .protocol()
                         .equals(GroupSettings.named(group.name()).protocol())) {
             return completedFuture(group);
         }
-        return Outcome.of(group.changeStack(DURABLE))
-                .thenAccept(outcome -> LoggerFactory.getLogger(DefaultStack.class)
-                        .info(
-                                "group={} has no protocol configured, so the etcd front end has proposed '{}': {}",
-                                group.name(),
-                                DURABLE,
-                                outcome instanceof Outcome.Failure<?> failure ? failure.detail() : "accepted"));
+        return Outcome.of(group.changeStack(DURABLE)).thenCompose(outcome -> {
+            if (!(outcome instanceof Outcome.Failure<?> failure)) {
+                LOG.info(
+                        "group={} has no protocol configured, so it now uses '{}' for etcd clients",
+                        group.name(),
+                        DURABLE);
+            } else if (attempts > 1) {
+                return completedFuture(group).thenComposeAsync(same -> propose(same, attempts - 1), AFTER_A_PAUSE);
+            } else {
+                LOG.warn("group={} can't change to '{}' for etcd clients: {}", group.name(), DURABLE, failure.detail());
+            }
+            return completedFuture(group);
+        });
     }
 }

@@ -137,14 +137,15 @@ public final class EtcdServer implements AutoCloseable {
 
     /** How the group guarantees less than etcd; empty if it does not. */
     static String weakness(Group group) {
-        ProtocolStack stack = group.stack();
-        if (!stack.protocol().equals("quorum")
-                || !"durable".equals(stack.settings().get("storage"))) {
-            return "with the stack '" + stack
-                    + "', all keys are lost if all nodes stop. Set 'protocol = quorum' and 'quorum.storage = durable'";
+        if (group.state() == Group.State.ACTIVE && group.view().policy() == View.Policy.LAST_SURVIVOR) {
+            return "with the policy 'last-survivor', both sides of a partition accept writes, and all keys are lost if all"
+                    + " nodes stop. Move the keys to a group with another policy";
         }
-        return group.state() == Group.State.ACTIVE && group.view().policy() == View.Policy.LAST_SURVIVOR
-                ? "with the policy 'last-survivor', both sides of a partition accept writes, and one side loses them"
-                : "";
+        ProtocolStack stack = group.stack();
+        return stack.protocol().equals("quorum")
+                        && "durable".equals(stack.settings().get("storage"))
+                ? ""
+                : "with the stack '" + stack
+                        + "', all keys are lost if all nodes stop. Set 'protocol = quorum' and 'quorum.storage = durable'";
     }
 }
