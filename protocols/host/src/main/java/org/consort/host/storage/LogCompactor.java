@@ -126,17 +126,13 @@ final class LogCompactor {
     }
 
     /** Transfer executor: deleting the old files can take a quarter of a second, and the log must not wait for that. */
-    private void publish(SnapshotFile file, long bytes) {
-        try {
-            file.publish();
-            LogFiles.dropGenerationsBefore(disk, file.epochLog(), file.generation());
-            if (!continues) {
-                LogFiles.dropEpochLogsBefore(disk, file.epochLog());
-            }
-            context.execute(() -> done(file.generation(), bytes));
-        } catch (IOException | RuntimeException | Error e) {
-            context.execute(() -> failed(e));
+    private void publish(SnapshotFile file, long bytes) throws IOException {
+        file.publish();
+        LogFiles.dropGenerationsBefore(disk, file.epochLog(), file.generation());
+        if (!continues) {
+            LogFiles.dropEpochLogsBefore(disk, file.epochLog());
         }
+        context.execute(() -> done(file.generation(), bytes));
     }
 
     private void done(long generation, long bytes) {
