@@ -162,7 +162,7 @@ class DurableToMemoryTest {
         assertEquals(Optional.empty(), Property.firstViolation(durable));
     }
 
-    /** The node is back during the change, or after it with a log that lacks it. A change that was lost with a member is repeated. */
+    /** The node is back during the change, or after it with a log that lacks it. */
     private static List<Schedule.Timed> changesAndOneCrash(long seed) {
         SeededRandom random = new SeededRandom(seed);
         int victim = (int) random.between(0, 2);
