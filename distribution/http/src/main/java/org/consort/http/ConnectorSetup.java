@@ -2,12 +2,14 @@ package org.consort.http;
 
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.component.LifeCycle;
 
 /**
- * Adds three things to Jetty's connector: the {@link ConnectionLimit}, {@link AcceptedSockets}, and the {@link HttpListener}, which answers 503 while
- * the server starts or stops.
+ * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, the {@link SynchronizedConnectionFactory}, and the
+ * {@link HttpListener}, which answers 503 while the server starts or stops.
  *
  * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory takes the existing connector from the
  * server, and returns it with the additions.
@@ -28,14 +30,16 @@ final class ConnectorSetup implements ConnectorFactory {
             throw new IllegalStateException("the HTTP server has not opened its port: see the previous error");
         }
         ServerConnector connector = (ServerConnector) server.getConnectors()[0];
-        connector
-                .getConnectionFactory(HttpConnectionFactory.class)
-                .getHttpConfiguration()
-                .addCustomizer(listener);
+        HttpConfiguration http =
+                connector.getConnectionFactory(HttpConnectionFactory.class).getHttpConfiguration();
+        http.addCustomizer(listener);
         listener.starting();
         limit.install(connector);
         AcceptedSockets.install(connector);
         server.removeConnector(connector);
+        // Only a stopped connector accepts a connection factory. Felix HTTP starts it again.
+        LifeCycle.stop(connector);
+        connector.addConnectionFactory(new SynchronizedConnectionFactory(http));
         return connector;
     }
 }

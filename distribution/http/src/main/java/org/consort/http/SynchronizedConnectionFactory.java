@@ -1,0 +1,34 @@
+package org.consort.http;
+
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.internal.HttpConnection;
+
+/**
+ * Creates HTTP connections that only one thread reads at a time. This works around a race in Jetty 12.0.32.
+ *
+ * <p>Jetty answers an invalid or incomplete header on a second thread, and then resumes reading. The first thread may not have released the connection's
+ * buffer yet, so both use and release it. The buffer comes from a pool, and may belong to another client by then.
+ */
+final class SynchronizedConnectionFactory extends HttpConnectionFactory {
+
+    SynchronizedConnectionFactory(HttpConfiguration configuration) {
+        super(configuration);
+    }
+
+    @Override
+    public Connection newConnection(Connector connector, EndPoint endPoint) {
+        HttpConnection connection = new HttpConnection(getHttpConfiguration(), connector, endPoint) {
+            @Override
+            public synchronized void onFillable() {
+                super.onFillable();
+            }
+        };
+        connection.setUseInputDirectByteBuffers(isUseInputDirectByteBuffers());
+        connection.setUseOutputDirectByteBuffers(isUseOutputDirectByteBuffers());
+        return configure(connection, connector, endPoint);
+    }
+}
