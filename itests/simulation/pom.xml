@@ -18,8 +18,12 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- What is run here are classes of other modules, whose own tests show what they cover. -->
     <jacoco.skip>true</jacoco.skip>
-    <!-- Pauses do not matter in virtual time, and this takes about 15 % less CPU than G1. -->
-    <argLine>-XX:+UseParallelGC -Xmn512m</argLine>
+    <!--
+      Pauses do not matter in virtual time, and this collector takes about 15 % less CPU than G1. Each test takes other paths, so the JIT
+      compiler keeps recompiling; that is cheaper if it inlines less. Only Linux knows the option for huge pages.
+    -->
+    <argLine>-XX:+UseParallelGC -Xmn512m -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
+      -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
   </properties>
 
   <dependencies>

@@ -12,6 +12,23 @@ public final class Payloads {
 
     private static final int FIXED = Byte.BYTES + Long.BYTES + Byte.BYTES + Long.BYTES;
 
+    /** The padding counts in steps of 7, so it repeats after this many bytes. */
+    private static final int PERIOD = 256;
+
+    /** The inverse of 7, modulo the period. */
+    private static final int INVERSE = 183;
+
+    /** Padding is copied and compared in pieces of this size, a multiple of the period. Byte by byte, it took a tenth of a simulation. */
+    private static final int PIECE = 16 * PERIOD;
+
+    private static final byte[] PADDING = new byte[PERIOD + PIECE];
+
+    static {
+        for (int i = 0; i < PADDING.length; i++) {
+            PADDING[i] = (byte) (i * 7);
+        }
+    }
+
     private Payloads() {}
 
     /** Encodes a submission, with this many bytes of padding. */
@@ -23,8 +40,8 @@ public final class Payloads {
                 .putLong(tag.origin().incarnation())
                 .put((byte) tag.level().ordinal())
                 .putLong(tag.number());
-        for (int i = 0; i < filling; i++) {
-            bytes.put(filler(tag, i));
+        while (bytes.hasRemaining()) {
+            bytes.put(padding(tag, bytes.remaining()));
         }
         return bytes.flip();
     }
@@ -44,8 +61,9 @@ public final class Payloads {
             return Optional.empty();
         }
         SubmissionTag tag = new SubmissionTag(origin, Delivery.values()[level], bytes.getLong());
-        for (int i = 0; bytes.hasRemaining(); i++) {
-            if (bytes.get() != filler(tag, i)) {
+        for (int at = bytes.position(); at < bytes.limit(); at += PIECE) {
+            ByteBuffer expected = padding(tag, bytes.limit() - at);
+            if (!expected.equals(bytes.slice(at, expected.remaining()))) {
                 return Optional.empty();
             }
         }
@@ -65,7 +83,9 @@ public final class Payloads {
         return mix(mix(digest, tag.level().ordinal()), tag.number());
     }
 
-    private static byte filler(SubmissionTag tag, int i) {
-        return (byte) (tag.number() * 31 + i * 7L + tag.origin().incarnation());
+    /** One piece of padding, or less. Its first byte depends on the submission. */
+    private static ByteBuffer padding(SubmissionTag tag, int mostBytes) {
+        long first = tag.number() * 31 + tag.origin().incarnation();
+        return ByteBuffer.wrap(PADDING, Math.floorMod(first * INVERSE, PERIOD), Math.min(mostBytes, PIECE));
     }
 }

@@ -92,7 +92,10 @@ final class SimEnvironment implements Environment {
     @Override
     public DataDirectory dataDirectory() {
         try {
-            Files.createDirectories(directory.path());
+            // Creating a directory that exists costs an exception.
+            if (!Files.isDirectory(directory.path())) {
+                Files.createDirectories(directory.path());
+            }
             return directory;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -41,8 +41,8 @@ public final class SlabLedger {
      */
     public void inspect() {
         for (ByteBuffer bytes : freed) {
-            for (int i = 0; i < bytes.capacity(); i++) {
-                if (bytes.get(i) != POISON) {
+            for (byte each : bytes.array()) {
+                if (each != POISON) {
                     throw new IllegalStateException("a slab was written to after its last holder released it");
                 }
             }
