@@ -8,7 +8,7 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.component.LifeCycle;
 
 /**
- * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, the {@link SynchronizedConnectionFactory}, and the
+ * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, the {@link LockingConnectionFactory}, and the
  * {@link HttpListener}, which answers 503 while the server starts or stops.
  *
  * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory takes the existing connector from the
@@ -39,7 +39,7 @@ final class ConnectorSetup implements ConnectorFactory {
         server.removeConnector(connector);
         // Only a stopped connector accepts a connection factory. Felix HTTP starts it again.
         LifeCycle.stop(connector);
-        connector.addConnectionFactory(new SynchronizedConnectionFactory(http));
+        connector.addConnectionFactory(new LockingConnectionFactory(http));
         return connector;
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class SynchronizedConnectionFactoryTest {
+class LockingConnectionFactoryTest {
 
     /** Resumes reading after the error response. */
     private final CompletableFuture<Runnable> resumption = new CompletableFuture<>();
@@ -35,7 +35,7 @@ class SynchronizedConnectionFactoryTest {
 
     @Test
     void the_buffer_of_an_invalid_request_is_released_once() throws Exception {
-        assertEquals(1, mostReleases(new SynchronizedConnectionFactory(new HttpConfiguration())));
+        assertEquals(1, mostReleases(new LockingConnectionFactory(new HttpConfiguration())));
     }
 
     /** If this fails after an update of Jetty, the workaround may no longer be needed. */

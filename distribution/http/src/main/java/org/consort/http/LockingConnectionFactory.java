@@ -1,5 +1,6 @@
 package org.consort.http;
 
+import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Connector;
@@ -13,18 +14,25 @@ import org.eclipse.jetty.server.internal.HttpConnection;
  * <p>Jetty answers an invalid or incomplete header on a second thread, and then resumes reading. The first thread may not have released the connection's
  * buffer yet, so both use and release it. The buffer comes from a pool, and may belong to another client by then.
  */
-final class SynchronizedConnectionFactory extends HttpConnectionFactory {
+final class LockingConnectionFactory extends HttpConnectionFactory {
 
-    SynchronizedConnectionFactory(HttpConfiguration configuration) {
+    LockingConnectionFactory(HttpConfiguration configuration) {
         super(configuration);
     }
 
     @Override
     public Connection newConnection(Connector connector, EndPoint endPoint) {
         HttpConnection connection = new HttpConnection(getHttpConfiguration(), connector, endPoint) {
+            private final ReentrantLock reading = new ReentrantLock();
+
             @Override
-            public synchronized void onFillable() {
-                super.onFillable();
+            public void onFillable() {
+                reading.lock();
+                try {
+                    super.onFillable();
+                } finally {
+                    reading.unlock();
+                }
             }
         };
         connection.setUseInputDirectByteBuffers(isUseInputDirectByteBuffers());
