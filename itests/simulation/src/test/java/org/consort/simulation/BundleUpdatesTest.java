@@ -61,6 +61,24 @@ class BundleUpdatesTest {
         LongStream.of(1841327935320461L, 1841327935320468L, 1841327935320558L).forEach(RingRuns.REPLACED::pass);
     }
 
+    /**
+     * C votes for the new epoch and is cut off. The old epoch then excludes it, but the new one can't, because B's protocol never returns.
+     * A stayed blocked forever: C could neither enter the new epoch nor rejoin.
+     */
+    @Test
+    void a_member_that_only_the_old_epoch_has_excluded_rejoins() {
+        RingRuns.REPLACED.pass(1841541606759426L);
+        for (int cutMillis = 100; cutMillis < 130; cutMillis++) {
+            RingRuns.whole(Schedule.quiet(cutMillis, 3)
+                            .load(new Schedule.Load(1_000, 20_000, 100, 1))
+                            .faults(
+                                    new Schedule.Timed(100, new Fault.Replace("b", Fault.Part.PROTOCOL, 2_500)),
+                                    new Schedule.Timed(cutMillis, new Fault.Split(Set.of("c"), 700)),
+                                    new Schedule.Timed(1_000, new Fault.Crash("b", true, 200))))
+                    .orThrow("cut after " + cutMillis + " ms");
+        }
+    }
+
     /** Seeds that failed during hours of runs with fresh seeds. */
     @ParameterizedTest
     @ValueSource(

@@ -500,7 +500,8 @@ public final class LocalMember {
             statistics.announceFailure(why);
         }
         boolean agreed = state.excluded().isPresent() || state.isAlone();
-        crashReports.announceEnd(agreed);
+        // An exclusion after the end of this member's epoch has not changed the view.
+        crashReports.announceEnd(agreed && peers.members().stream().noneMatch(peer -> peer.epoch > state.epoch()));
         if (end == End.LEFT && agreed) {
             return true;
         }

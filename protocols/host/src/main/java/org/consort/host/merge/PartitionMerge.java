@@ -93,7 +93,7 @@ public final class PartitionMerge implements MembershipListener {
         }
         boolean isNews = from.viewLine != theirs.line() || from.viewNumber != theirs.number();
         from.setView(theirs.line(), theirs.number());
-        if (state.excluded().isPresent() && theirs.winner()) {
+        if (state.excluded().isPresent() && (theirs.winner() || isInLaterEpoch(theirs))) {
             askToYield(from, nowNanos);
             return;
         }
@@ -109,6 +109,14 @@ public final class PartitionMerge implements MembershipListener {
             // This member can only conclude that it was left behind once it knows that both have the same history.
             sendHeartbeat(from, nowNanos);
         }
+    }
+
+    /**
+     * Whether the other member has begun an epoch that this one has not. The protocol of the old epoch may exclude this member after the
+     * last entry. The view does not change then, but this member can never reach the new epoch. It has to rejoin.
+     */
+    private boolean isInLaterEpoch(Heartbeat theirs) {
+        return isSameSide(theirs) && theirs.epoch() > state.epoch();
     }
 
     /** Whether one of the two views follows the other. */
@@ -249,12 +257,16 @@ public final class PartitionMerge implements MembershipListener {
      * Then it may have the newest copy that is left, and answers those in older views like any blocked member. Otherwise each would wait for the other.
      */
     public void onYieldRequest(Peer from, Heartbeat theirs, long nowNanos) {
-        if (context.phase() != Phase.MEMBER || from.member || context.isLeaving()) {
+        if (context.phase() != Phase.MEMBER || context.isLeaving()) {
+            return;
+        }
+        // A member of this view may yield only if it is stuck in an earlier epoch.
+        if (from.member && (!isSameSide(theirs) || theirs.epoch() >= state.epoch())) {
             return;
         }
         boolean isExcluded = state.excluded().isPresent();
         if (isSameSide(theirs)) {
-            if (theirs.number() >= state.view().number()
+            if (theirs.number() >= state.view().number() && !from.member
                     || isExcluded && state.stalled().isEmpty()) {
                 return;
             }
@@ -276,15 +288,16 @@ public final class PartitionMerge implements MembershipListener {
         if (context.phase() != Phase.MEMBER || context.isLeaving()) {
             return;
         }
-        if (isSameSide(theirs) && theirs.number() > state.view().number()) {
-            prepareToYield(from, theirs);
-            boolean isSure = theirs.history().receiversDigest() != Lineage.UNKNOWN;
-            if (isSure && state.isDurable()) {
-                // The group is running, and this node has newer state than its snapshot on disk.
-                context.notes().ignoreLog(state.view().line());
+        if (theirs.receiverIsMember() && isSameSide(theirs)) {
+            if (state.excluded().isPresent() && isInLaterEpoch(theirs)) {
+                rejoin(from, theirs, "the group began epoch " + theirs.epoch() + " without this member");
             }
-            context.finish(
-                    isSure ? End.EXCLUDED : End.DIVERGED,
+            return;
+        }
+        if (isSameSide(theirs) && theirs.number() > state.view().number()) {
+            rejoin(
+                    from,
+                    theirs,
                     "view " + theirs.number()
                             + " of the group was formed without this member, which was presumed dead");
             return;
@@ -307,6 +320,17 @@ public final class PartitionMerge implements MembershipListener {
                     "another part of the group, with " + from.id
                             + ", takes precedence; this member yields to it and rejoins");
         }
+    }
+
+    /** Ends this member, because another one on the same side is ahead of it. */
+    private void rejoin(Peer ahead, Heartbeat theirs, String why) {
+        prepareToYield(ahead, theirs);
+        boolean isSure = theirs.history().receiversDigest() != Lineage.UNKNOWN;
+        if (isSure && state.isDurable()) {
+            // The group is running, and this node has newer state than its snapshot on disk.
+            context.notes().ignoreLog(state.view().line());
+        }
+        context.finish(isSure ? End.EXCLUDED : End.DIVERGED, why);
     }
 
     /**
