@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -29,5 +30,12 @@ class DirectMessagesTest {
                 });
         System.out.println("direct messages: " + runs + " " + outcomes);
         assertEquals(Set.of("Done", "NotExecuted", "Rejected", "Unknown"), outcomes.keySet());
+    }
+
+    /** A change of the protocol alone was ordered right after a migration, and moved the group back to the old transport. */
+    @Test
+    void a_late_proposal_does_not_undo_a_migration() {
+        long seed = 1841578031399936L;
+        QuorumRuns.GUARDED.run(seed, new DirectMessagesWorkload(seed)).orThrow("DirectMessagesTest, seed " + seed);
     }
 }

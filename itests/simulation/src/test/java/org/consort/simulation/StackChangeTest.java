@@ -15,10 +15,12 @@ import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
+import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SimResult;
+import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Test;
 
 class StackChangeTest {
@@ -66,6 +68,27 @@ class StackChangeTest {
                 lacks.removeAll(one.getValue());
                 assertEquals(Set.of(), lacks, one.getKey() + " lacks these, seed " + seed);
             }
+        }
+    }
+
+    /** The second change names no transport. At some delays, it is requested before the migration and ordered after it. */
+    @Test
+    void a_concurrent_change_of_the_protocol_does_not_undo_a_migration() {
+        String target = TransportMigrationSchedules.OTHER;
+        ClusterSim.Plan plan = new ClusterSim.Plan(List.of(new RingFactory()), List.of(), Map.of()).alsoOver(target);
+        for (int delay = 1; delay < 40; delay++) {
+            // With this seed, every node has both transports.
+            Schedule schedule = Schedule.quiet(5, 3)
+                    .faults(
+                            new Schedule.Timed(
+                                    200,
+                                    new Fault.Restack(
+                                            "b", ProtocolStack.of("ring").over(target))),
+                            new Schedule.Timed(200 + delay, new Fault.Restack("b", OTHER)));
+            List<Application.Process> nodes = new ArrayList<>();
+            ClusterSim.runOnce(plan, schedule, Trace.none(), nodes::add).orThrow("delay " + delay);
+
+            assertEquals(target, nodes.get(0).group().stack().transport(), "delay " + delay);
         }
     }
 

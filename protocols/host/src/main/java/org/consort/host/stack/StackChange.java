@@ -76,6 +76,8 @@ public final class StackChange implements MembershipListener {
     private final StackVote vote;
     private final TransportMigration migration;
     private final Map<Long, CompletableFuture<Outcome<StackChangeResult>>> own = new HashMap<>();
+    /** The network path that this member was on when it made each of its undecided proposals. */
+    private final Map<Long, String> proposedOver = new HashMap<>();
 
     private StackEntry.@Nullable Answer unsent;
     /** Number of the view in which an answer is due; 0 if none is. */
@@ -147,6 +149,7 @@ public final class StackChange implements MembershipListener {
             ProtocolStack stack, boolean again, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         long token = context.environment().random();
         own.put(token, outcome);
+        proposedOver.put(token, state.mainPath().transport);
         submit(new StackEntry.Proposal(token, stack, again)).thenAccept(result -> {
             if (result instanceof Outcome.NotExecuted<?> rejected) {
                 context.execute(() -> conclude(token, rejected.asFailure()));
@@ -248,7 +251,9 @@ public final class StackChange implements MembershipListener {
             return;
         }
         StackEntry.Proposal proposal = vote.pending().get();
-        Optional<TransportMigration.Readiness> readiness = migration.readiness(state.view(), vote.endpoints());
+        Optional<TransportMigration.Readiness> readiness = outdated(proposal)
+                .map(TransportMigration.Readiness::refused)
+                .or(() -> migration.readiness(state.view(), vote.endpoints()));
         if (readiness.isPresent()) {
             owedFor = 0;
             Optional<String> clash = readiness.get().refusal().or(() -> unauthorized(vote.origin(), proposal.again()));
@@ -257,6 +262,18 @@ public final class StackChange implements MembershipListener {
             }
             unsent = new StackEntry.Answer(proposal.token(), state.view().number(), clash.isEmpty(), clash.orElse(""));
         }
+    }
+
+    /**
+     * Why this member withdraws its own proposal. A proposal names the transport and the security level that the group had when it was made,
+     * unless the user chose others. So it would undo a migration that was ordered before it.
+     */
+    private Optional<String> outdated(StackEntry.Proposal proposal) {
+        String present = state.mainPath().transport;
+        return Optional.ofNullable(proposedOver.get(proposal.token()))
+                .filter(before -> !before.equals(present))
+                .map(before -> "the group moved from " + before + " to " + present
+                        + " after this change was requested; try again");
     }
 
     /**
@@ -376,6 +393,7 @@ public final class StackChange implements MembershipListener {
     // ---- 6. answer the caller
 
     private void conclude(long token, Outcome<StackChangeResult> outcome) {
+        proposedOver.remove(token);
         CompletableFuture<Outcome<StackChangeResult>> waiting = own.remove(token);
         if (waiting != null) {
             settle(waiting, outcome);
