@@ -79,6 +79,36 @@ class BundleUpdatesTest {
         }
     }
 
+    /**
+     * C's transport is away, so only A and B have the latest entries. A crashes. B can't update its transport without C, and rejoins. It
+     * dropped its state, and the group continued with C's.
+     */
+    @Test
+    void a_member_that_rejoins_after_a_failed_update_retains_its_state() {
+        QuorumRuns.REPLACED.pass(1841578823746808L);
+        for (int crashMillis = 700; crashMillis < 800; crashMillis += 20) {
+            RingRuns.whole(Schedule.quiet(crashMillis, 3)
+                            .load(new Schedule.Load(1_600, 20_000, 100, 1))
+                            .faults(
+                                    new Schedule.Timed(60, new Fault.Replace("c", Fault.Part.TRANSPORT, 2_500)),
+                                    new Schedule.Timed(440, new Fault.Replace("b", Fault.Part.TRANSPORT, 100)),
+                                    new Schedule.Timed(crashMillis, new Fault.Crash("a", true, 700))))
+                    .orThrow("crash after " + crashMillis + " ms");
+        }
+    }
+
+    /** The other members of its view were dead, and a model's update kept it from retaining its state. The group was founded again. */
+    @Test
+    void the_last_living_member_stays_after_a_failed_update() {
+        RingRuns.REPLACED.pass(1841578823746909L);
+    }
+
+    /** The last member of the ring could not leave during another member's update, and dropped the answers that it collected meanwhile. */
+    @Test
+    void a_leaving_member_submits_the_answers_that_it_collects() {
+        RingRuns.REPLACED.pass(1798402606401616L);
+    }
+
     /** Seeds that failed during hours of runs with fresh seeds. */
     @ParameterizedTest
     @ValueSource(

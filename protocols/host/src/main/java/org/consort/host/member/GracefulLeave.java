@@ -65,6 +65,8 @@ final class GracefulLeave {
                 }
                 context.finish(End.LEFT, "left as the last member");
             } else {
+                // The protocol may collect the others' answers here until the view changes.
+                submissions.acceptTallies();
                 state.protocol().leave(nowNanos);
             }
         }

@@ -589,7 +589,10 @@ public final class CrashReports implements MembershipListener {
         send(last, peers.members(), context.now());
         if (last.isRetained()) {
             Update update = update(last);
-            context.executors().records().execute(() -> report(update));
+            // Without its transport, this member can't encode a new report. The others still need the previous one.
+            if (update.message().length > 0) {
+                context.executors().records().execute(() -> report(update));
+            }
         }
     }
 

@@ -257,10 +257,10 @@ public final class Membership {
 
     /**
      * Ends this member without the protocol. The others learn that this incarnation has ended permanently, which is as
-     * good as proof of a crash. The only member of a view stays, since the group's state would be lost with it.
+     * good as proof of a crash. The last living member of a view stays, since the group's state would be lost with it.
      */
     public void endUnlessAlone(String why) {
-        if (context.phase() == Phase.MEMBER && state.isAlone()) {
+        if (context.phase() == Phase.MEMBER && peers.members().stream().allMatch(peer -> peer.crashed)) {
             context.status()
                     .state(Group.State.BLOCKED, why + "; it stays, since no other member has the group's state");
             return;

@@ -120,7 +120,7 @@ public final class VoteAnswers implements MembershipListener {
         }
     }
 
-    /** Submits again what the full submission queue has refused. */
+    /** Submits again what the submission queue has refused because it was full, or was being drained before a leave. */
     public void tick() {
         for (int i = waiting.size(); i > 0; i--) {
             submit(waiting.removeFirst());
@@ -128,7 +128,10 @@ public final class VoteAnswers implements MembershipListener {
     }
 
     private void submitOwn(long voteId, byte[] answer) {
-        submit(new Tally(voteId, Map.of(state.ordinal(), ByteBuffer.wrap(answer))));
+        // Nobody needs the answer of a member that leaves.
+        if (!context.isLeaving()) {
+            submit(new Tally(voteId, Map.of(state.ordinal(), ByteBuffer.wrap(answer))));
+        }
     }
 
     private void submit(Tally tally) {
@@ -140,7 +143,7 @@ public final class VoteAnswers implements MembershipListener {
                 .submit(Entries.TALLY, Entries.MESSAGE_TARGET, ByteBuffer.wrap(tally), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.NotExecuted<?> rejected
-                            && rejected.reason() == Outcome.Reason.BUSY) {
+                            && rejected.reason() != Outcome.Reason.TOO_LARGE) {
                         context.execute(() -> waiting.add(tally));
                     }
                 });

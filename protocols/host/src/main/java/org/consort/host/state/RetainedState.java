@@ -101,6 +101,23 @@ public final class RetainedState {
         }
     }
 
+    /**
+     * Retains the state of a member that ends without yielding to another one, in case no other node has all its entries. The member may end
+     * in the middle of a stack change, so this node rejoins with a full transfer.
+     */
+    public void retainAsFallback(GroupState of) {
+        if (index != 0 || of.isDurable()) {
+            return;
+        }
+        try {
+            retain(of, of.view().line());
+            requireFullTransfer();
+        } catch (RuntimeException e) {
+            // The member has to end, even if a model can't take a snapshot.
+            failed(copy, e);
+        }
+    }
+
     private void remember(GroupState of, long nextLine) {
         saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
         index = of.lastIndex();
@@ -128,7 +145,7 @@ public final class RetainedState {
         taken.take(of.machines());
     }
 
-    private void failed(LocalSnapshot lost, Throwable why) {
+    private void failed(@Nullable LocalSnapshot lost, Throwable why) {
         if (lost == copy) {
             index = 0;
             position = LogPosition.NONE;

@@ -34,6 +34,7 @@ public final class SubmissionQueue {
     private final Runnable wake;
     private final Runnable beforeWaiting;
     private Outcome.@Nullable NotExecuted<?> refusal;
+    private boolean acceptsTallies;
     private boolean woken;
     private volatile long waiting;
     private long largeBytes;
@@ -110,7 +111,7 @@ public final class SubmissionQueue {
         boolean wakeNow;
         lock.lock();
         try {
-            if (refusal != null) {
+            if (refusal != null && !(acceptsTallies && future.kind() == Entries.TALLY)) {
                 return refusal;
             }
             BlockBuilder builder = levels[level.ordinal()];
@@ -193,6 +194,16 @@ public final class SubmissionQueue {
     /** From now on submissions are rejected with this; those taken stay. */
     public void refuse(Reason reason, String why) {
         refuse(new Outcome.NotExecuted<>(reason, why));
+    }
+
+    /** Takes tallies from now on, although it refuses other submissions. */
+    public void acceptTallies() {
+        lock.lock();
+        try {
+            acceptsTallies = true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void refuse(Outcome.@Nullable NotExecuted<?> with) {
@@ -307,6 +318,7 @@ public final class SubmissionQueue {
         lock.lock();
         try {
             refusal = rejected;
+            acceptsTallies = false;
             for (BlockBuilder builder : levels) {
                 drain(builder, never, perhaps);
             }
