@@ -7,14 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
+import org.consort.View;
+import org.consort.spi.Settings;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -159,6 +169,95 @@ class ConsortExtensionTest {
             assertTrue(consort.group("a").readPoint().join().index() > before);
             assertEquals(2, consort.group("a").epoch());
         }
+    }
+
+    @Nested
+    class SlowSnapshots {
+
+        private final BlockingModel model = new BlockingModel();
+
+        @RegisterExtension
+        final ConsortExtension consort = ConsortExtension.withMembers(1)
+                .models(model)
+                .settings(settings -> settings.protocol("quorum")
+                        .with("quorum.storage", "durable")
+                        .with("storage.log.bytes", "4096"));
+
+        /** The snapshot locked the directory again when it was complete, and nothing released that lock. */
+        @Test
+        void a_node_restarts_although_its_previous_incarnation_was_still_writing_a_snapshot()
+                throws InterruptedException {
+            // The first entry is acknowledged when the first snapshot is on disk.
+            consort.group("a").submit(ByteBuffer.allocate(1)).join();
+            model.blocks = true;
+            long before =
+                    consort.group("a").submit(ByteBuffer.allocate(8192)).join().index();
+            Thread writer = model.writer.orTimeout(30, TimeUnit.SECONDS).join();
+            model.blocks = false;
+            consort.kill("a");
+            model.released.complete(null);
+            writer.join(30_000);
+
+            consort.start("a");
+
+            consort.awaitView("a");
+            assertTrue(consort.group("a").readPoint().join().index() > before);
+        }
+    }
+
+    /** A model without state, whose snapshots can be made to wait. */
+    private static final class BlockingModel implements ModelFactory, Model, StateMachine {
+
+        final CompletableFuture<Thread> writer = new CompletableFuture<>();
+        final CompletableFuture<Void> released = new CompletableFuture<>();
+        volatile boolean blocks;
+
+        @Override
+        public String name() {
+            return "blocking";
+        }
+
+        @Override
+        public Class<?> type() {
+            return BlockingModel.class;
+        }
+
+        @Override
+        public Model create(Settings settings, Group group) {
+            return this;
+        }
+
+        @Override
+        public Object api() {
+            return this;
+        }
+
+        @Override
+        public StateMachine machine(StateMachineContext context) {
+            return this;
+        }
+
+        @Override
+        public ByteBuffer apply(Entry entry) {
+            return NOTHING;
+        }
+
+        @Override
+        public void viewChanged(View view) {}
+
+        @Override
+        public Snapshot snapshot() {
+            boolean waits = blocks;
+            return out -> {
+                if (waits) {
+                    writer.complete(Thread.currentThread());
+                    released.join();
+                }
+            };
+        }
+
+        @Override
+        public void restore(InputStream in) {}
     }
 
     @Nested

@@ -183,6 +183,7 @@ public final class ConsortNode implements Node {
                 environment,
                 new GroupModules(modules, request.models(), request.protection().security()),
                 executors,
+                environment.disk(group),
                 request.protection().counters(),
                 settings.properties(),
                 request.protection().security());

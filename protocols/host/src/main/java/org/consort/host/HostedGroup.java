@@ -228,6 +228,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         retained.discard();
         whenLeft.accept(this);
         // Another node with this name can open the files when the last one is written.
+        host.executors().storage().execute(host.disk()::close);
         host.executors()
                 .storage()
                 .execute(() -> callbacks().execute(() -> {

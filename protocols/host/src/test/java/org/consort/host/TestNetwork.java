@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
@@ -18,8 +19,10 @@ import java.util.function.BooleanSupplier;
 import org.consort.Registration;
 import org.consort.host.runtime.CrashReporter;
 import org.consort.host.runtime.DataDirectory;
+import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.Environment.TaskExecutor;
+import org.consort.host.runtime.JvmDisk;
 
 /** A simulated network for tests: one queue of events, virtual time, links that can be cut. Everything runs on the caller's thread. */
 final class TestNetwork {
@@ -219,9 +222,11 @@ final class TestNetwork {
         }
 
         @Override
-        public org.consort.host.runtime.Disk disk(String group) {
+        public Disk disk(String group) {
             Path folder = dataDirectory().path().resolve("log-" + group);
-            return disks.computeIfAbsent(folder, org.consort.host.runtime.JvmDisk::new);
+            // A node that was killed has not closed its disk.
+            Optional.ofNullable(disks.remove(folder)).ifPresent(JvmDisk::close);
+            return disks.computeIfAbsent(folder, JvmDisk::new);
         }
 
         @Override
@@ -240,7 +245,7 @@ final class TestNetwork {
         }
     }
 
-    private final Map<Path, org.consort.host.runtime.JvmDisk> disks = new TreeMap<>();
+    private final Map<Path, JvmDisk> disks = new TreeMap<>();
     private final Set<String> held = new HashSet<>();
     /** Nodes that restore a snapshot while it arrives. Their transfer executor has to be held: it would wait forever. */
     final Set<String> streaming = new HashSet<>();
@@ -260,10 +265,10 @@ final class TestNetwork {
     }
 
     /** Somebody else uses the directory of a node that does not run, until the returned disk is closed. */
-    org.consort.host.runtime.JvmDisk occupyDisk(String node) throws IOException {
+    JvmDisk occupyDisk(String node) throws IOException {
         Path folder = directory.resolve(node).resolve("log-orders");
         java.util.Objects.requireNonNull(disks.get(folder)).close();
-        org.consort.host.runtime.JvmDisk other = new org.consort.host.runtime.JvmDisk(folder);
+        JvmDisk other = new JvmDisk(folder);
         other.names();
         return other;
     }

@@ -246,6 +246,11 @@ final class SimDisk implements Disk {
         return "/simulated";
     }
 
+    @Override
+    public void close() {
+        // The node's next process uses this object, too, and starts only when this one has ended.
+    }
+
     /** Appends to a file. */
     private final class Writing implements Appender {
         private final File file;

@@ -7,6 +7,7 @@ import org.consort.MemberId;
 import org.consort.host.metrics.GroupCounters;
 import org.consort.host.modules.GroupModules;
 import org.consort.host.runtime.Callbacks;
+import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.security.GroupSecurity;
@@ -24,6 +25,7 @@ import org.consort.spi.transport.ChannelRequest;
  * @param environment threads, clocks and randomness
  * @param modules protocols, models and transports
  * @param executors threads of this group
+ * @param disk the group's files at this node
  * @param counters across incarnations
  * @param properties the node's description of itself
  * @param security what protects the group's links
@@ -37,6 +39,7 @@ public record GroupContext(
         Environment environment,
         GroupModules modules,
         GroupExecutors executors,
+        Disk disk,
         GroupCounters counters,
         Map<String, String> properties,
         GroupSecurity security) {

@@ -11,6 +11,7 @@ import org.consort.host.metrics.GroupCounters;
 import org.consort.host.modules.GroupModules;
 import org.consort.host.network.MemberExecutor;
 import org.consort.host.network.NetworkPath;
+import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
 import org.consort.host.security.GroupSecurity;
 import org.slf4j.Logger;
@@ -245,6 +246,10 @@ public final class MemberContext {
 
     public GroupContext.GroupExecutors executors() {
         return group.executors();
+    }
+
+    public Disk disk() {
+        return group.disk();
     }
 
     public GroupCounters counters() {

@@ -75,4 +75,9 @@ public record TimedDisk(Disk disk, LongSupplier clock, LatencyHistogram fsyncs) 
     public String where() {
         return disk.where();
     }
+
+    @Override
+    public void close() {
+        disk.close();
+    }
 }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A place for the files of one group at one node. Files are only appended to, read, renamed and deleted. Each is used by one thread at a time. */
-public interface Disk {
+public interface Disk extends AutoCloseable {
 
     /** A file that is written. */
     interface Appender extends AutoCloseable {
@@ -48,4 +48,8 @@ public interface Disk {
 
     /** The location, for messages to the operator. */
     String where();
+
+    /** Releases the files to their next user. From then on, no thread can change them through this disk or its appenders. */
+    @Override
+    void close();
 }

@@ -77,7 +77,7 @@ public interface Environment {
      */
     List<String> addressesOf(String host) throws IOException;
 
-    /** Where the durable log of a group goes. */
+    /** Opens the place for the files of a group. The caller closes it when it has left the group. */
     Disk disk(String group);
 
     /** Whether the node finds its files again when it restarts. If not, it keeps only those that it needs while it runs, and durable logs. */

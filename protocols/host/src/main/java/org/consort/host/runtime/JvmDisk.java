@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,19 +21,29 @@ import org.slf4j.LoggerFactory;
 /**
  * A directory of the file system. It is created with its first file, and locked from the first use on, so that two processes never write to
  * the same log. The system releases the lock of a process that dies.
+ *
+ * <p>A closed disk refuses all work. A task that outlives its group, such as a slow snapshot, must neither take the lock again nor change
+ * the files of the next user.
  */
-public final class JvmDisk implements Disk, AutoCloseable {
+public final class JvmDisk implements Disk {
 
     private static final String LOCK = "lock";
 
     private static final Logger LOG = LoggerFactory.getLogger(JvmDisk.class);
     private static final int PIECE_BYTES = 1 << 18;
+    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** By real path. A process must not probe its own locks: POSIX releases the lock on a file when the process closes any channel of that file. */
     private static final Map<Path, JvmDisk> HOLDERS = new ConcurrentHashMap<>();
 
     private final Path directory;
     private @Nullable FileChannel lock;
+    private int running;
+    private boolean closed;
+
+    private interface Operation<T> {
+        T run() throws IOException;
+    }
 
     /** Keeps its files in this directory. */
     public JvmDisk(Path directory) {
@@ -41,6 +52,10 @@ public final class JvmDisk implements Disk, AutoCloseable {
 
     @Override
     public List<String> names() throws IOException {
+        return whileOpen(this::list);
+    }
+
+    private List<String> list() throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
@@ -52,6 +67,10 @@ public final class JvmDisk implements Disk, AutoCloseable {
 
     @Override
     public Appender create(String name) throws IOException {
+        return whileOpen(() -> createFile(name));
+    }
+
+    private Appender createFile(String name) throws IOException {
         if (!Files.isDirectory(directory)) {
             PrivateDirectory.create(directory);
             Path parent = directory.toAbsolutePath().getParent();
@@ -59,12 +78,32 @@ public final class JvmDisk implements Disk, AutoCloseable {
                 forceDirectory(parent);
             }
             // If it was there before, its lock has gone with it.
-            close();
+            unlock();
         }
         lock();
         Path file = directory.resolve(name);
         return new ChannelAppender(
-                file, FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+                this, file, FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+    }
+
+    /** The directory stays locked until the operation has ended, even if the disk is closed meanwhile. */
+    private <T> T whileOpen(Operation<T> operation) throws IOException {
+        synchronized (this) {
+            if (closed) {
+                throw new IOException("this node no longer uses " + where() + ", because it has left the group");
+            }
+            running++;
+        }
+        try {
+            return operation.run();
+        } finally {
+            synchronized (this) {
+                if (--running == 0 && closed) {
+                    unlock();
+                    notifyAll();
+                }
+            }
+        }
     }
 
     private synchronized void lock() throws IOException {
@@ -102,9 +141,24 @@ public final class JvmDisk implements Disk, AutoCloseable {
         }
     }
 
-    /** Releases the directory to other processes. */
+    /** Waits up to two seconds for operations in progress. If they take longer, the last one releases the directory. */
     @Override
     public synchronized void close() {
+        closed = true;
+        long endNanos = System.nanoTime() + CLOSE_NANOS;
+        try {
+            while (running > 0 && endNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (running == 0) {
+            unlock();
+        }
+    }
+
+    private synchronized void unlock() {
         FileChannel held = lock;
         lock = null;
         if (held != null) {
@@ -119,17 +173,17 @@ public final class JvmDisk implements Disk, AutoCloseable {
 
     @Override
     public InputStream open(String name) throws IOException {
-        return Files.newInputStream(directory.resolve(name));
+        return whileOpen(() -> Files.newInputStream(directory.resolve(name)));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        whileOpen(() -> Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE));
     }
 
     @Override
     public void delete(String name) throws IOException {
-        Files.deleteIfExists(directory.resolve(name));
+        whileOpen(() -> Files.deleteIfExists(directory.resolve(name)));
     }
 
     @Override
@@ -158,13 +212,13 @@ public final class JvmDisk implements Disk, AutoCloseable {
     }
 
     /** Writes in pieces, since the JVM copies each write into direct memory that it keeps. */
-    private record ChannelAppender(Path file, FileChannel channel) implements Appender {
+    private record ChannelAppender(JvmDisk disk, Path file, FileChannel channel) implements Appender {
         @Override
         public void write(ByteBuffer bytes) throws IOException {
             int end = bytes.limit();
             while (bytes.position() < end) {
                 bytes.limit(Math.min(end, bytes.position() + PIECE_BYTES));
-                channel.write(bytes);
+                disk.whileOpen(() -> channel.write(bytes));
             }
             bytes.limit(end);
         }

@@ -33,6 +33,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     private final boolean keepsFiles;
     private final CrashReporter crashReporter;
     private final ScheduledExecutorService alarms;
+    /** The latest of each group, in case the group does not end in time to close it. */
     private final Map<String, JvmDisk> disks = new ConcurrentHashMap<>();
 
     /**
@@ -139,8 +140,9 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public Disk disk(String group) {
-        return disks.computeIfAbsent(
-                group, name -> new JvmDisk(dataDirectory.path().resolve("log-" + name)));
+        JvmDisk disk = new JvmDisk(dataDirectory.path().resolve("log-" + group));
+        disks.put(group, disk);
+        return disk;
     }
 
     @Override

@@ -43,10 +43,8 @@ public final class LogStorage implements EpochLog.Owner {
     public LogStorage(MemberContext context, Runnable snapshotStored) {
         this.context = context;
         this.snapshotStored = snapshotStored;
-        this.disk = new TimedDisk(
-                context.environment().disk(context.name()),
-                context::now,
-                context.counters().fsyncs());
+        this.disk =
+                new TimedDisk(context.disk(), context::now, context.counters().fsyncs());
         this.folder = new EpochLog.LogFolder(
                 disk, context.executors().storage(), context.settings().bounds().storageSegmentBytes(), owner());
     }
@@ -186,7 +184,9 @@ public final class LogStorage implements EpochLog.Owner {
             try {
                 deletion.run();
             } catch (IOException e) {
-                LOG.warn("CONSORT-H403 group={} old log files can't be deleted: {}", context.name(), e.toString());
+                // A member that has ended runs no more tasks. Its disk may be closed, which is not worth a warning.
+                context.execute(() -> LOG.warn(
+                        "CONSORT-H403 group={} old log files can't be deleted: {}", context.name(), e.toString()));
             }
         });
     }

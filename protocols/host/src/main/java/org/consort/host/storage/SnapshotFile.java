@@ -70,7 +70,11 @@ public final class SnapshotFile {
             appender.force();
             return out.total;
         } catch (IOException | RuntimeException e) {
-            disk.delete(name.unfinished());
+            try {
+                disk.delete(name.unfinished());
+            } catch (IOException alsoFailed) {
+                e.addSuppressed(alsoFailed);
+            }
             throw e;
         }
     }

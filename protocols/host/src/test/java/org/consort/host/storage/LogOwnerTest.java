@@ -59,6 +59,25 @@ class LogOwnerTest {
         }
     }
 
+    /** A snapshot may still be written when its node is closed. */
+    @Test
+    void a_closed_disk_neither_locks_the_directory_again_nor_changes_its_files() throws IOException {
+        JvmDisk first = new JvmDisk(folder);
+        try (Disk.Appender file = first.create("one")) {
+            first.close();
+
+            assertThrows(IOException.class, () -> file.write(ByteBuffer.allocate(1)));
+            assertThrows(IOException.class, first::names);
+            assertThrows(IOException.class, () -> first.create("two"));
+            assertThrows(IOException.class, () -> first.rename("one", "two"));
+            assertThrows(IOException.class, () -> first.delete("one"));
+        }
+        try (JvmDisk second = new JvmDisk(folder)) {
+            assertEquals(List.of("lock", "one"), second.names());
+            assertEquals(0, Files.size(folder.resolve("one")));
+        }
+    }
+
     @Test
     void another_process_is_refused_even_after_a_second_node_of_this_process_was() throws Exception {
         try (JvmDisk first = new JvmDisk(folder);
