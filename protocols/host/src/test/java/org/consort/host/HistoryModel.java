@@ -89,6 +89,8 @@ final class HistoryModel implements StateMachine {
     String misreadsIn = "";
     /** Whether its state can't be written. */
     boolean isUnreadable;
+    /** Makes {@link #snapshot} throw an error. */
+    boolean lacksClass;
 
     private final NodeModel node;
 
@@ -162,6 +164,9 @@ final class HistoryModel implements StateMachine {
 
     @Override
     public Snapshot snapshot() {
+        if (lacksClass) {
+            throw new NoClassDefFoundError("planted");
+        }
         return new Captured();
     }
 

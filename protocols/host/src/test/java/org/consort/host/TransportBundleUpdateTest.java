@@ -99,6 +99,19 @@ class TransportBundleUpdateTest {
     }
 
     @Test
+    void a_node_rejoins_although_its_state_can_not_be_retained() {
+        cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
+        cluster.startAll("a", "b", "c");
+        cluster.history("b").lacksClass = true;
+        assertTrue(take("b"));
+        cluster.network.await("b rejoins", () -> cluster.group("b").state() == Group.State.JOINING);
+
+        assertTrue(bring("b"));
+
+        cluster.awaitTogether("a", "b", "c");
+    }
+
+    @Test
     void one_of_two_that_stayed_away_for_too_long_can_come_back() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b");

@@ -112,7 +112,7 @@ public final class RetainedState {
         try {
             retain(of, of.view().line());
             requireFullTransfer();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             // The member has to end, even if a model can't take a snapshot.
             failed(copy, e);
         }
