@@ -44,6 +44,10 @@ public interface ProtocolFactory {
     /**
      * Creates the protocol of one member for one epoch.
      *
+     * <p>The host also creates instances to warm up the JVM. They have the default settings and invented members, and run on another
+     * thread at the same time as the real ones. So instances must share no mutable state, and must have no effects except through their
+     * {@code context}.
+     *
      * @param settings settings that were checked before
      */
     Protocol create(Settings settings, MemberId self, ProtocolContext context);

@@ -105,8 +105,8 @@ final class JvmWarmup {
                 if (RUNS.get(factory.getClass()).get() == 0) {
                     new JvmWarmup(factory).run();
                 }
-            } catch (RuntimeException e) {
-                LOG.debug("protocol={} can't be warmed up", factory.type(), e);
+            } catch (RuntimeException | LinkageError e) {
+                failed(factory, e);
             }
         });
     }
@@ -140,10 +140,15 @@ final class JvmWarmup {
                 new JvmWarmup(factory).run();
             }
             return true;
-        } catch (RuntimeException e) {
-            LOG.debug("protocol={} can't be warmed up", factory.type(), e);
+        } catch (RuntimeException | LinkageError e) {
+            failed(factory, e);
             return false;
         }
+    }
+
+    /** A {@link LinkageError} is to be expected: a bundle that is updated during its warm-up can't load its classes any more. */
+    private static void failed(ProtocolFactory factory, Throwable why) {
+        LOG.debug("protocol={} can't be warmed up", factory.type(), why);
     }
 
     /** Runs the scenario once. */

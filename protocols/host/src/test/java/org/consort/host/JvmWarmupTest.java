@@ -1,10 +1,11 @@
 package org.consort.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Settings;
@@ -44,7 +45,20 @@ class JvmWarmupTest {
 
     @Test
     void a_protocol_that_fails_in_it_does_no_harm() {
-        ProtocolFactory broken = new ProtocolFactory() {
+        assertFalse(JvmWarmup.of(failing(() -> {
+            throw new IllegalStateException("planted");
+        })));
+    }
+
+    @Test
+    void a_protocol_whose_bundle_is_updated_in_it_does_no_harm() {
+        assertFalse(JvmWarmup.of(failing(() -> {
+            throw new NoClassDefFoundError("planted");
+        })));
+    }
+
+    private static ProtocolFactory failing(Supplier<Protocol> fails) {
+        return new ProtocolFactory() {
             @Override
             public String type() {
                 return "broken";
@@ -55,12 +69,8 @@ class JvmWarmupTest {
 
             @Override
             public Protocol create(Settings settings, MemberId self, ProtocolContext context) {
-                throw new IllegalStateException("planted");
+                return fails.get();
             }
         };
-
-        JvmWarmup.of(broken);
-
-        assertTrue(made.isEmpty());
     }
 }

@@ -17,7 +17,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 
-/** Offers the ring as the protocol {@code faulty}. A file {@code stall} in the home stops the running instance; a file {@code throw} makes it throw. */
+/** Offers the ring as the protocol {@code faulty}. A file {@code stall} in the home stops the running instance of member {@code a}; a file {@code throw} makes it throw. */
 public final class FaultyProtocol implements BundleActivator {
     @Override
     public void start(BundleContext context) throws InvalidSyntaxException {
@@ -48,6 +48,10 @@ public final class FaultyProtocol implements BundleActivator {
         @Override
         public Protocol create(Settings settings, MemberId self, ProtocolContext sink) {
             Protocol real = ring.create(settings, self, sink);
+            if (!self.name().equals("a")) {
+                // The host's warm-up creates instances too. They must not take the files.
+                return real;
+            }
             AtomicBoolean stalled = new AtomicBoolean();
             InvocationHandler faults = (proxy, method, arguments) -> {
                 if (!method.getName().equals("accepts")) {
