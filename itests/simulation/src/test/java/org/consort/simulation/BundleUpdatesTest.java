@@ -109,6 +109,12 @@ class BundleUpdatesTest {
         RingRuns.REPLACED.pass(1798402606401616L);
     }
 
+    /** The old epoch removed two of four members after its end. They never began the new one, which could not be recovered without them. */
+    @Test
+    void members_that_crash_during_a_protocol_update_get_the_end_of_the_old_epoch() {
+        QuorumRuns.REPLACED_DURABLE.pass(1841583019019561L);
+    }
+
     /** Seeds that failed during hours of runs with fresh seeds. */
     @ParameterizedTest
     @ValueSource(

@@ -41,10 +41,19 @@ final class MembershipChange {
     boolean step(long nowNanos) {
         long newest = Math.max(log.viewAt(), log.configAt());
         boolean settled = settledAt == newest && settledStatus == status.changes();
-        if (settled || !leader.isEstablished() || newest > delivery.committed()) {
+        if (settled || !leader.isEstablished() || newest > delivery.committed() || mayHaveEnded()) {
             return false;
         }
         return step(newest, nowNanos);
+    }
+
+    /**
+     * True if the log is on disk, and a committed entry may have ended the epoch. The members at that entry vote in the next epoch. One that
+     * crashes before it has begun that epoch needs the rest of this log when it returns, and gets it only if it is still a member here.
+     */
+    private boolean mayHaveEnded() {
+        return context.durable().isDurable()
+                && (context.host().isShut() || context.host().isOver() || delivery.delivered() < delivery.committed());
     }
 
     private boolean step(long newest, long nowNanos) {

@@ -300,6 +300,46 @@ class DurableTest {
         assertTrue(host.hasSent(MessageKind.REQUEST_VOTE), "it recovers by itself");
     }
 
+    @Test
+    void a_leader_takes_the_vote_from_a_dead_member() {
+        lead();
+
+        assertTrue(votersAfterTheDeathOfC().contains("|"), "a joint configuration");
+    }
+
+    /** C votes in the next epoch. If it has not begun that on disk, it needs the end of this log when it returns. */
+    @Test
+    void a_leader_whose_epoch_has_ended_keeps_a_dead_member() {
+        lead();
+        String before = machine.statistics().get("quorum.voters");
+
+        assertEquals(List.of(), machine.stop());
+
+        assertEquals(before, votersAfterTheDeathOfC());
+    }
+
+    private void lead() {
+        checkpoint();
+        now = 10_000_000_000L;
+        machine.deadline(now);
+        takes(A, frame(MessageKind.VOTE, 0).putByte(0).putByte(1).putLong(0));
+        end();
+        stored();
+        takes(A, frame(MessageKind.VOTE, 1).putByte(1).putByte(1).putLong(1));
+        end();
+        stored();
+        takes(A, frame(MessageKind.APPENDED, 1).putLong(1).putLong(0));
+        end();
+        assertEquals("leader", machine.statistics().get("quorum.role"));
+        assertEquals("1", machine.statistics().get("quorum.committed"));
+    }
+
+    private String votersAfterTheDeathOfC() {
+        machine.crashed(C, now);
+        end();
+        return machine.statistics().get("quorum.voters");
+    }
+
     private void restart() {
         List<ByteBuffer> records = List.copyOf(host.stored);
         machine.close();
