@@ -11,7 +11,8 @@ import org.consort.spi.protocol.Tally;
  * serves one incarnation of its member, see {@link Model}. It must not read a clock or a random source, own a thread, or take a lock that others hold
  * for long. If it needs the time, the time must be part of an entry.
  *
- * <p>Methods are called on the group's thread, except where they say otherwise. An exception from {@link #apply} is a bug of the model. The member
+ * <p>Methods are called on the group's thread, except where they say otherwise. That is not always the same Java thread: it changes with the
+ * transport, and a timer thread ends a member whose transport is gone. But the calls never overlap, and each happens before the next. An exception from {@link #apply} is a bug of the model. The member
  * then stops serving the group and reports it, because its state can no longer be trusted.
  */
 public interface StateMachine {

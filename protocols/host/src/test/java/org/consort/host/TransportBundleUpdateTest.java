@@ -111,6 +111,22 @@ class TransportBundleUpdateTest {
         cluster.awaitTogether("a", "b", "c");
     }
 
+    /** Its state could prevail over a correct one with fewer entries. */
+    @Test
+    void an_ejected_member_does_not_retain_its_state_when_its_update_fails() {
+        cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
+        cluster.startAll("a", "b", "c");
+        cluster.submit("b", "eject a");
+        cluster.network.await("a is ejected", () -> cluster.history("a").entries.contains("eject a"));
+        assertTrue(take("a"));
+
+        cluster.network.await("a rejoins", () -> cluster.group("a").state() == Group.State.JOINING);
+
+        assertFalse(ConsortNode.hasLastCopy(cluster.group("a")));
+        assertTrue(bring("a"));
+        cluster.awaitTogether("a", "b", "c");
+    }
+
     @Test
     void one_of_two_that_stayed_away_for_too_long_can_come_back() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");

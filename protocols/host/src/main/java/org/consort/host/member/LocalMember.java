@@ -473,7 +473,7 @@ public final class LocalMember {
         if (end != End.LEFT && end != End.FAILED) {
             state.retained().retainAgain(state);
         }
-        if (context.phase() == Phase.MEMBER && (end == End.RENEWED || end == End.EXCLUDED)) {
+        if (context.phase() == Phase.MEMBER && !context.isEjected() && (end == End.RENEWED || end == End.EXCLUDED)) {
             state.retained().retainAsFallback(state);
         }
         if (end == End.DIVERGED || end == End.EJECTED) {
