@@ -26,7 +26,7 @@ install_missing() {
     jdk_home 17 >/dev/null || missing+=(openjdk-17-jdk-headless)
     if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
         for tool; do
-            command -v "${tool%%=*}" >/dev/null || [ -d "${tool%%=*}" ] || missing+=("${tool#*=}")
+            type -P "${tool%%=*}" >/dev/null || [ -d "${tool%%=*}" ] || missing+=("${tool#*=}")
         done
     fi
     [ ${#missing[@]} -gt 0 ] || return 0
