@@ -54,6 +54,12 @@ class QuorumSeedsTest {
         QuorumRuns.BARE.pass(1840871753924243L);
     }
 
+    /** A voter was cut off during a join. The older members died, and the joiner needed that voter for a quorum. */
+    @Test
+    void a_voter_that_nobody_can_bring_up_to_date_still_counts() {
+        QuorumRuns.BARE.pass(1841563837653044L);
+    }
+
     /** The sponsor paused. When it continued, the joiner had begun again, and took an old answer for the one to its new request. */
     @Test
     void a_joiner_that_begins_again_is_not_sent_the_rest_of_the_old_transfer() {

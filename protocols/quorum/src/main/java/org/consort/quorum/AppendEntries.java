@@ -123,7 +123,7 @@ record AppendEntries(
                 : content;
     }
 
-    private static View at(View view, long index) {
+    static View at(View view, long index) {
         return new View(
                 view.line(), view.number(), index, view.policy(), view.quorumOf(), view.nextOrdinal(), view.members());
     }

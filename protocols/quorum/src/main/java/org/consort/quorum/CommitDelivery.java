@@ -25,6 +25,7 @@ final class CommitDelivery {
     private long committed;
     private long delivered;
     private long nextIndex;
+    private boolean isWitness;
 
     CommitDelivery(RaftContext context, PendingBlocks pending) {
         this.self = context.self();
@@ -44,6 +45,19 @@ final class CommitDelivery {
         committed = log.base().position();
         delivered = committed;
         nextIndex = log.base().nextIndex();
+    }
+
+    /** Continues at the base of the log after a gap. Nothing is delivered any more, but this member still stores entries and votes. */
+    void becomeWitness() {
+        isWitness = true;
+        begin();
+        pending.committed(log.lastNumber(ordinal));
+        enter(log.view());
+    }
+
+    /** True if this member has skipped entries; see {@code docs/adr/0056-a-voter-with-a-gap-is-a-witness.md}. */
+    boolean isWitness() {
+        return isWitness;
     }
 
     /** Starts at the position of a snapshot. */
@@ -99,7 +113,8 @@ final class CommitDelivery {
     /** Delivers a block if its level is {@code BEST_EFFORT} and it is seen for the first time. */
     void sight(long number, Block block) {
         int origin = block.origin();
-        boolean isFirst = !resumed && block.level() == Delivery.BEST_EFFORT && number > broadcast.of(origin);
+        boolean isFirst =
+                !resumed && !isWitness && block.level() == Delivery.BEST_EFFORT && number > broadcast.of(origin);
         if (isFirst && origin < view.nextOrdinal()) {
             broadcast.set(origin, number);
             host.deliver(block, nextIndex - 1);
@@ -126,10 +141,8 @@ final class CommitDelivery {
 
     private void deliver(LogEntry entry, EntryContent.BlockEntry blockEntry) {
         Block block = blockEntry.block();
-        if (block.level() == Delivery.ATOMIC) {
-            host.deliver(block, entry.index());
-        } else if (block.level() == Delivery.RELIABLE) {
-            host.deliver(block, entry.index() - 1);
+        if (block.level() != Delivery.BEST_EFFORT && !isWitness) {
+            host.deliver(block, block.level() == Delivery.ATOMIC ? entry.index() : entry.index() - 1);
         }
         if (block.origin() == ordinal) {
             pending.committed(blockEntry.number());
@@ -145,13 +158,13 @@ final class CommitDelivery {
             }
         }
         view = next;
-        if (next.contains(self)) {
+        if (!next.contains(self)) {
+            host.excluded(leaves && !isWitness ? LEFT : LEFT_OUT);
+        } else if (!isWitness) {
             host.install(next);
             for (long position = delivered + 1; position <= log.last(); position++) {
                 seen(log.at(position));
             }
-        } else {
-            host.excluded(leaves ? LEFT : LEFT_OUT);
         }
     }
 }

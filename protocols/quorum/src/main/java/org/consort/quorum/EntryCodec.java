@@ -78,12 +78,12 @@ final class EntryCodec {
         return new EntryContent.BlockEntry(number, new Block(origin, LEVELS[level], entries, in.slab(), at, length));
     }
 
-    private static void writeView(Frame frame, View view) {
+    static void writeView(Frame frame, View view) {
         frame.putLong(view.number()).putInt(view.nextOrdinal());
         MemberCodec.write(frame, view.members());
     }
 
-    private static View readView(ByteReader in, View like) {
+    static View readView(ByteReader in, View like) {
         long number = in.getCounter();
         int nextOrdinal = in.getOrdinal();
         List<Member> members = MemberCodec.readAll(in, VoterConfiguration.VOTER_LIMIT);

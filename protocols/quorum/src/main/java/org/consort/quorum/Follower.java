@@ -72,7 +72,7 @@ final class Follower {
         leaderIsStuck = frame.stuck();
         if (log.base().isUnknown()) {
             context.sender().hello(leader, delivery.view().number());
-        } else if (follows(frame)) {
+        } else if (has(frame.before(), frame.beforeTerm())) {
             append(leader, frame);
         } else {
             context.sender().refused(leader, held());
@@ -94,6 +94,21 @@ final class Follower {
         }
     }
 
+    /**
+     * Replaces the log with the leader's base, as InstallSnapshot does (§5.1), but without the state. Returns false if the log already reaches that base.
+     */
+    boolean skipTo(LogBase base, SequenceNumbers numbers) {
+        if (base.view().number() < delivery.view().number() || has(base.position(), base.term())) {
+            return false;
+        }
+        log.skipTo(base, numbers);
+        delivery.becomeWitness();
+        matched = base.position();
+        answerDue = true;
+        pending.sendAgain();
+        return true;
+    }
+
     /** A burst is over: acknowledges what is stable here (§3.8). */
     void burstEnd(MemberId leader) {
         long stable = Math.min(matched, context.durable().stable());
@@ -108,9 +123,8 @@ final class Follower {
         log.compact(Math.min(held, delivery.delivered()));
     }
 
-    private boolean follows(AppendEntries frame) {
-        long before = frame.before();
-        return before < log.base().position() || before <= log.last() && log.termAt(before) == frame.beforeTerm();
+    private boolean has(long position, long itsTerm) {
+        return position < log.base().position() || position <= log.last() && log.termAt(position) == itsTerm;
     }
 
     /**

@@ -52,6 +52,7 @@ final class FrameHandler {
             case MessageKind.GONE -> gone(in);
             case MessageKind.READ -> read(from, of, in);
             case MessageKind.READABLE -> readable(in);
+            case MessageKind.SKIP -> skip(from, of, in, nowNanos);
             default -> throw new MalformedException("unknown frame kind: " + kind);
         }
     }
@@ -155,6 +156,23 @@ final class FrameHandler {
         }
     }
 
+    private void skip(MemberId from, long of, ByteReader in, long nowNanos) {
+        long position = in.getCounter();
+        long positionTerm = in.getCounter();
+        long nextIndex = in.getCounter();
+        long viewIndex = in.getCounter();
+        View view = AppendEntries.at(EntryCodec.readView(in, machine.log.view()), viewIndex);
+        VoterConfiguration config = VoterConfiguration.read(in);
+        SequenceNumbers numbers = SequenceNumbers.read(in);
+        in.atEnd();
+        in.check(!context.durable().isDurable(), "a gap in a log on disk");
+        if (of >= term.number()
+                && follow(from, of, 0, nowNanos)
+                && machine.follower.skipTo(new LogBase(position, positionTerm, nextIndex, view, config), numbers)) {
+            machine.leave();
+        }
+    }
+
     private void stand(MemberId from, long of, ByteReader in, long nowNanos) {
         in.atEnd();
         if (of == term.number() && term.isLedBy(from)) {
@@ -183,7 +201,7 @@ final class FrameHandler {
         long viewNumber = in.getCounter();
         in.atEnd();
         if (viewNumber > machine.delivery.view().number()) {
-            boolean leaves = machine.status.isLeaving(context.self());
+            boolean leaves = machine.status.isLeaving(context.self()) && !machine.delivery.isWitness();
             context.host().excluded(leaves ? CommitDelivery.LEFT : CommitDelivery.LEFT_OUT);
         }
     }

@@ -141,14 +141,10 @@ final class Leader implements VotePredicate {
 
     /**
      * A member lacks entries from before this leader joined. An older member may have them, and takes over the
-     * leadership. If none has, the other one joins again.
+     * leadership. If none has, the other one joins again. With a log in memory, it first becomes a witness,
+     * because its removal may need its own vote.
      */
     private void giveWay(MemberId to, String what) {
-        context.host()
-                .complain(
-                        to,
-                        "it " + what + ", but the leader has the log only from "
-                                + log.base().position());
         Progress successor = null;
         for (Progress other : targets) {
             boolean older = other.ordinal() < (successor == null ? context.ordinal() : successor.ordinal());
@@ -159,6 +155,15 @@ final class Leader implements VotePredicate {
         if (successor != null) {
             context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW);
             context.term().rest();
+        }
+        if (successor == null && !context.durable().isDurable()) {
+            context.sender().skip(to, log.base(), log.numbersAt(log.base().position()));
+        } else {
+            context.host()
+                    .complain(
+                            to,
+                            "it " + what + ", but the leader has the log only from "
+                                    + log.base().position());
         }
     }
 

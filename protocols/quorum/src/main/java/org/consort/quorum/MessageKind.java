@@ -34,6 +34,9 @@ final class MessageKind {
     /** From the leader: this was committed, and I am still the leader. */
     static final int READABLE = 15;
 
+    /** From the leader: nobody has the entries that you lack, so continue after them as a witness. */
+    static final int SKIP = 16;
+
     static final int ENTRY_NOTHING = 0;
     static final int ENTRY_BLOCK = 1;
     static final int ENTRY_OWN = 2;

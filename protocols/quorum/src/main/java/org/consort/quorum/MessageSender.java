@@ -74,6 +74,18 @@ final class MessageSender {
         return send(to, frame);
     }
 
+    boolean skip(MemberId to, LogBase base, SequenceNumbers numbers) {
+        Frame frame = begin(MessageKind.SKIP)
+                .putLong(base.position())
+                .putLong(base.term())
+                .putLong(base.nextIndex())
+                .putLong(base.view().index());
+        EntryCodec.writeView(frame, base.view());
+        base.config().write(frame);
+        numbers.write(frame);
+        return send(to, frame);
+    }
+
     boolean leave(MemberId to, long lastNumber) {
         return send(to, begin(MessageKind.LEAVE).putLong(lastNumber));
     }

@@ -53,6 +53,13 @@ final class RaftLog {
         numbers = upToThere;
     }
 
+    /** Discards the whole log, and continues at a later base. */
+    void skipTo(LogBase later, SequenceNumbers upToThere) {
+        clear();
+        begin(later, upToThere);
+        beginsWithView = false;
+    }
+
     /** The view that ends the epoch, if it is in the log, committed or not. */
     Optional<View> ends() {
         return Optional.ofNullable(ends);

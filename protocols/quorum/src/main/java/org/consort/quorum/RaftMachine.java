@@ -70,7 +70,7 @@ final class RaftMachine {
         election = new LeaderElection(context, delivery, timer);
         reads = new ReadIndex(context, delivery);
         recovery = new EpochRecovery(context);
-        stall = new StallReport(context, recovery, LEADERLESS_NANOS);
+        stall = new StallReport(context, delivery, recovery, LEADERLESS_NANOS);
     }
 
     /** Creates a machine that continues from what an earlier process of its member had on disk. */
@@ -298,6 +298,10 @@ final class RaftMachine {
      * committed among them (§3.6.1).
      */
     UndeliveredTail salvage() {
+        if (delivery.isWitness()) {
+            // Its entries do not follow its state.
+            return new UndeliveredTail(List.of(0L, 0L), List.of());
+        }
         List<UndeliveredTail.Entry> entries = new ArrayList<>();
         for (long position = Math.max(delivery.delivered(), log.base().position()) + 1;
                 position <= log.last();

@@ -112,7 +112,7 @@ final class ReadIndex {
     void advance() {
         for (Iterator<Asked> each = own.iterator(); each.hasNext(); ) {
             Asked asked = each.next();
-            if (asked.position >= 0 && asked.position <= delivery.delivered()) {
+            if (asked.position >= 0 && asked.position <= delivery.delivered() && !delivery.isWitness()) {
                 each.remove();
                 context.host().readable(asked.token, delivery.lastIndex());
             }

@@ -3,13 +3,18 @@ package org.consort.quorum;
 /** Tells the operator why the group can't continue, and for which members it waits. */
 final class StallReport implements VotePredicate {
 
+    private static final String WITNESS =
+            "this member has missed entries, and rejoins when the group no longer needs its vote";
+
     private final RaftContext context;
+    private final CommitDelivery delivery;
     private final EpochRecovery recovery;
     private final long timeoutNanos;
     private long leaderlessNanos;
     private String why = "";
 
-    StallReport(RaftContext context, EpochRecovery recovery, long timeoutNanos) {
+    StallReport(RaftContext context, CommitDelivery delivery, EpochRecovery recovery, long timeoutNanos) {
+        this.delivery = delivery;
         this.context = context;
         this.recovery = recovery;
         this.timeoutNanos = timeoutNanos;
@@ -36,7 +41,7 @@ final class StallReport implements VotePredicate {
         }
         boolean follows = context.term().hasLeader() && !context.term().isLeading();
         why = follows ? ofLeader(leaderIsStuck) : ofDisk(why(obstacle, nowNanos));
-        context.host().stalled(why);
+        context.host().stalled(why.isEmpty() && delivery.isWitness() ? WITNESS : why);
     }
 
     /** True if a voter is neither suspected nor dead. */

@@ -119,6 +119,37 @@ class DeathsTest {
         assertEquals(List.of(1L), cluster.at("c").delivered);
     }
 
+    /** The joiner leads, but never had what c lacks. It needs c's vote to commit anything, even c's removal. */
+    @Test
+    void a_voter_with_a_gap_in_its_log_votes_until_it_is_removed_and_delivers_nothing() {
+        Cluster cluster = new Cluster(3, Map.of());
+        cluster.isolate("c");
+        cluster.at("a").submit(1, 100);
+        cluster.at("a").admit("d");
+        cluster.settle();
+        // The suspicion lets a commit the view. It is withdrawn before c loses its vote.
+        cluster.suspect("a", "c");
+        cluster.join("d", cluster.at("a").view());
+        cluster.trust("a", "c");
+        cluster.run(60);
+        assertEquals("a#1,b#1,c#1,d#1", cluster.at("d").says("voters"));
+
+        cluster.crash("a");
+        cluster.crash("b");
+        cluster.at("c").read(7);
+        cluster.at("c").submit(2, 100);
+        cluster.run(2_000);
+        cluster.at("d").submit(3, 100);
+        cluster.run(100);
+
+        assertEquals(List.of(2L, 3L), cluster.at("d").delivered);
+        assertEquals("d#1", cluster.at("d").says("voters"));
+        assertEquals(CommitDelivery.LEFT_OUT, cluster.at("c").excluded);
+        assertEquals(List.of(), cluster.at("c").delivered);
+        assertEquals(Map.of(), cluster.at("c").readable);
+        assertEquals(1, cluster.at("c").views.size());
+    }
+
     /** The joiner may be in the half that is left. */
     @Test
     void what_follows_a_view_needs_a_quorum_of_that_view() {
