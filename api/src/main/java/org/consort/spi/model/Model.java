@@ -50,11 +50,10 @@ public interface Model {
 
     /** The failure of a request that was made before this node has joined the group for the first time. */
     static <T> Outcome.NotExecuted<T> notJoined(Group group) {
-        String advice = group.state() == Group.State.LEFT
-                ? "it has stopped trying, so join again"
-                : "wait for it with group.joined().join() before the first request";
+        String text = group.state() == Group.State.LEFT
+                ? "this node is not in group '%s' (%s): join again"
+                : "this node has not joined group '%s' yet (%s): wait for it with group.joined().join() before the first request";
         return new Outcome.NotExecuted<>(
-                Outcome.Reason.NOT_A_MEMBER,
-                "this node has not joined group '" + group.name() + "' yet (" + group.stateDetail() + "): " + advice);
+                Outcome.Reason.NOT_A_MEMBER, text.formatted(group.name(), group.stateDetail()));
     }
 }

@@ -82,7 +82,10 @@ public final class ConsortNode implements Node {
             if (closed) {
                 throw new IllegalStateException("node " + name() + " is closed");
             }
-            if (groups.containsKey(group.name())) {
+            // A listener hears of the state LEFT before the group is removed here.
+            if (group(group.name())
+                    .filter(known -> known.state() != Group.State.LEFT)
+                    .isPresent()) {
                 throw new IllegalStateException("node " + name() + " is already a member of group " + group.name());
             }
             Request request = request(group, own);
