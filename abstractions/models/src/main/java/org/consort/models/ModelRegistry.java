@@ -35,6 +35,14 @@ public abstract class ModelRegistry<M extends StateMachine, C extends ModelCount
         return Optional.ofNullable(serving.get());
     }
 
+    /**
+     * Whether a state machine has served. A node may replay its log before its first join. A model can hide those old states from users: its first state
+     * machine then serves only from the view that contains its member.
+     */
+    public final boolean hasServed() {
+        return serving.get() != null;
+    }
+
     /** The model's counters. */
     public final C counters() {
         return counters;

@@ -222,6 +222,9 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         line = view.line();
         enter();
         registry.watchers().follow(line);
+        if (!registry.hasServed() && view.contains(self())) {
+            serve();
+        }
         state.barriers().removeAll(member -> !view.contains(member));
     }
 
@@ -279,6 +282,12 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
             state = saved;
             before.regions().close();
         });
+        if (registry.hasServed()) {
+            serve();
+        }
+    }
+
+    private void serve() {
         registry.serve(this);
         registry.watchers().begin(this, line);
         abandonOwn();

@@ -53,7 +53,7 @@ final class Watchers {
 
     /** Called after an entry has written. Takes time for the watches that overlap the write, not for the others. */
     void wrote(MemoryStateMachine machine, long index, WriteOperation operation) {
-        if (this.index.isEmpty()) {
+        if (this.index.isEmpty() || !registry.hasServed()) {
             return;
         }
         List<Watcher> concerned = new ArrayList<>(1);
@@ -75,7 +75,9 @@ final class Watchers {
 
     /** A region was dropped. */
     void dropped(MemoryStateMachine machine, long index, String region) {
-        find(region, 0, Long.MAX_VALUE).forEach(watcher -> watcher.dropped(machine, index));
+        if (registry.hasServed()) {
+            find(region, 0, Long.MAX_VALUE).forEach(watcher -> watcher.dropped(machine, index));
+        }
     }
 
     /** A state machine starts to serve, with its initial state, in a view of this line. */
@@ -92,8 +94,10 @@ final class Watchers {
 
     /** A state machine has applied its last entry. */
     void stop(MemoryStateMachine machine) {
-        index.values()
-                .forEach(watcher -> watcher.reached(machine, machine.state().index()));
+        if (registry.hasServed()) {
+            index.values()
+                    .forEach(watcher -> watcher.reached(machine, machine.state().index()));
+        }
     }
 
     /** Copies borrowed bytes. */

@@ -1,6 +1,7 @@
 package org.consort.memory.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,8 +11,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.memory.Memory;
 import org.consort.memory.MemoryEvent;
 import org.consort.memory.NumberType;
 import org.consort.memory.Region;
@@ -77,6 +80,22 @@ class WatchesTest {
         watch.close();
         cluster.settled(region.setRelease(10, new byte[1]));
         assertEquals(2, heard.size());
+    }
+
+    @Test
+    void a_node_shows_nothing_of_the_log_before_its_first_join() {
+        Cluster.Node joiner = cluster.prepare(0);
+        Memory memory = (Memory) joiner.model.api();
+        memory.watch(RegionWatch.of("r"), new RecordingListener());
+        joiner.machine.viewChanged(joiner.entered());
+        cluster.settled(region.setRelease(0, new byte[] {1}));
+        joiner.catchUp();
+        assertThrows(
+                NotExecutedException.class, () -> Session.on(memory).region("r").getByte(0));
+
+        cluster.join(joiner);
+        cluster.settled(region.setRelease(0, new byte[] {2}));
+        assertEquals(List.of("0=2"), heard);
     }
 
     @Test
@@ -233,7 +252,7 @@ class WatchesTest {
         Cluster.Node next = cluster.new Node(cluster.nodes.get(1).member);
         ((org.consort.memory.Memory) next.model.api()).watch(watch, new RecordingListener());
         next.restore(cluster.nodes.get(0).save());
-        next.machine.snapshot().close();
+        next.machine.viewChanged(next.entered());
         next.settle();
         assertEquals(List.of("0=1", "1=2"), heard);
         cluster.settled(region.setRelease(2, new byte[] {3}));
