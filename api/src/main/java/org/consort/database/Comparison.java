@@ -59,7 +59,7 @@ public record Comparison(String table, KeyRange range, Field field, Operator ope
         requireNonNull(operator, "operator");
         byte[] bytes = new byte[value.remaining()];
         value.duplicate().get(bytes);
-        value = Transaction.checked(bytes);
+        value = Transaction.copy(ByteBuffer.wrap(bytes));
     }
 
     /** The value; each call returns a new view. */

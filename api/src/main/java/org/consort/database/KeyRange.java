@@ -1,5 +1,6 @@
 package org.consort.database;
 
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,7 @@ public record KeyRange(Key from, Optional<Key> to) {
      * @throws IllegalArgumentException if the range ends before it begins, or is empty
      */
     public KeyRange {
+        Objects.requireNonNull(from, "from");
         if (to.isPresent() && to.get().compareTo(from) <= 0) {
             throw new IllegalArgumentException(
                     "the range from " + from + " to " + to.get() + " is empty: its end must be greater than its start");

@@ -61,12 +61,15 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         return new Builder();
     }
 
-    static ByteBuffer checked(byte[] value) {
-        if (value.length > MAX_VALUE_BYTES) {
-            throw new IllegalArgumentException("a value of " + value.length + " bytes exceeds the limit of "
+    static ByteBuffer copy(ByteBuffer value) {
+        if (value.remaining() > MAX_VALUE_BYTES) {
+            throw new IllegalArgumentException("a value of " + value.remaining() + " bytes exceeds the limit of "
                     + MAX_VALUE_BYTES + ": split it into several rows and write them in one transaction");
         }
-        return ByteBuffer.wrap(value.clone()).asReadOnlyBuffer();
+        return ByteBuffer.allocate(value.remaining())
+                .put(value.duplicate())
+                .flip()
+                .asReadOnlyBuffer();
     }
 
     /** Adds up what counts towards the limits, in both parts of each branch. */
@@ -138,7 +141,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
 
         /** Continues only if the row exists and has this value. */
         public Builder ifValue(String table, Key key, byte[] value) {
-            return add(new TransactionStep.IfValue(table, checked(key), Transaction.checked(value)));
+            return add(new TransactionStep.IfValue(table, checked(key), ByteBuffer.wrap(value)));
         }
 
         /** Continues only if nothing in the range was written after this revision, and the revision has not been compacted. */
@@ -152,7 +155,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
          * @throws IllegalArgumentException if the key is empty or the value larger than {@link #MAX_VALUE_BYTES}
          */
         public Builder put(String table, Key key, byte[] value) {
-            return add(new TransactionStep.Put(table, checked(key), Transaction.checked(value), Optional.empty(), 0));
+            return add(new TransactionStep.Put(table, checked(key), ByteBuffer.wrap(value), Optional.empty(), 0));
         }
 
         /**
@@ -167,8 +170,8 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
                 throw new IllegalArgumentException("invalid time to live " + timeToLive + ": use 1 ms to "
                         + LockRequest.MAX_DURATION.toDays() + " days");
             }
-            return add(new TransactionStep.Put(
-                    table, checked(key), Transaction.checked(value), Optional.of(timeToLive), 0));
+            return add(
+                    new TransactionStep.Put(table, checked(key), ByteBuffer.wrap(value), Optional.of(timeToLive), 0));
         }
 
         /**
@@ -178,8 +181,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
          * @param lease the lease's ID; 0 for none
          */
         public Builder putWithLease(String table, Key key, byte[] value, long lease) {
-            return add(
-                    new TransactionStep.Put(table, checked(key), Transaction.checked(value), Optional.empty(), lease));
+            return add(new TransactionStep.Put(table, checked(key), ByteBuffer.wrap(value), Optional.empty(), lease));
         }
 
         /**
@@ -190,7 +192,7 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
          */
         public Builder update(String table, Key key, Optional<byte[]> value, OptionalLong lease) {
             return add(new TransactionStep.Update(
-                    table, checked(key), value.map(Transaction::checked), Objects.requireNonNull(lease, "lease")));
+                    table, checked(key), value.map(ByteBuffer::wrap), Objects.requireNonNull(lease, "lease")));
         }
 
         /** Deletes a row, if it exists. */

@@ -25,6 +25,11 @@ public sealed interface TransactionStep {
     /** Continues only if the row exists and has this value. */
     record IfValue(String table, Key key, ByteBuffer value) implements OnTable {
 
+        /** Copies the value. */
+        public IfValue {
+            value = Transaction.copy(value);
+        }
+
         /** A read-only view with its own position. */
         @Override
         public ByteBuffer value() {
@@ -38,6 +43,11 @@ public sealed interface TransactionStep {
     /** Writes a row. It has a time to live, or a lease other than 0, or neither. */
     record Put(String table, Key key, ByteBuffer value, Optional<Duration> timeToLive, long lease) implements OnTable {
 
+        /** Copies the value. */
+        public Put {
+            value = Transaction.copy(value);
+        }
+
         /** A read-only view with its own position. */
         @Override
         public ByteBuffer value() {
@@ -47,6 +57,11 @@ public sealed interface TransactionStep {
 
     /** Writes a row that exists. It keeps the value or the lease for which this step has none. */
     record Update(String table, Key key, Optional<ByteBuffer> value, OptionalLong lease) implements OnTable {
+
+        /** Copies the value. */
+        public Update {
+            value = value.map(Transaction::copy);
+        }
 
         /** A read-only view with its own position. */
         @Override

@@ -292,7 +292,14 @@ final class DatabaseApi implements Database {
         machine.context().readPoint(outcome -> {
             if (outcome instanceof Outcome.Done<Receipt> read) {
                 Outcome<T> seen = look(machine, read.receipt(), look);
-                machine.context().complete(() -> reply.complete(seen));
+                machine.context().complete(() -> {
+                    if (!reply.complete(seen)
+                            && seen instanceof Outcome.Done<T> done
+                            && done.orThrow() instanceof DatabaseSnapshot unwanted) {
+                        // The caller has given up, so nobody else can close it.
+                        unwanted.close();
+                    }
+                });
             } else {
                 reply.complete(outcome.asFailure());
             }

@@ -352,6 +352,9 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         line = view.line();
         enter();
         registry.watchers().follow(line);
+        if (!registry.hasServed() && view.contains(self())) {
+            serve();
+        }
         isOldest = view.oldest().id().equals(self());
         armed = -1;
         overdue = -1;
@@ -448,6 +451,12 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             armed = -1;
             overdue = -1;
         });
+        if (registry.hasServed()) {
+            serve();
+        }
+    }
+
+    private void serve() {
         registry.serve(this);
         registry.watchers().begin(this, line);
         registry.orphans().begin(state.locks().all(), self());

@@ -1,6 +1,9 @@
 package org.consort.database.machine;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.consort.database.Key;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
@@ -16,13 +19,14 @@ record HeapLimit(long bytes) {
     /** Whether a row may be written, according to the state of this node. One that takes no more memory than before always may. */
     boolean allows(RowStore store, String table, Key key, int valueBytes) {
         return store.heapBytes() + key.length() + valueBytes + Limits.ROW_HEAP_BYTES <= bytes
-                || allows(store, growth(store, table, key, valueBytes));
+                || allows(store, new Growth(store, new HashSet<>()).of(table, key, valueBytes));
     }
 
     /** The same for a transaction. Rows of deleted ranges count as if they stayed. */
     boolean allows(RowStore store, List<TransactionStep> steps) {
         // A transaction has no more than this.
-        return store.heapBytes() + 2 * Transaction.MAX_BYTES <= bytes || allows(store, growth(store, steps));
+        return store.heapBytes() + 2 * Transaction.MAX_BYTES <= bytes
+                || allows(store, new Growth(store, new HashSet<>()).of(steps));
     }
 
     String refusal(RowStore store) {
@@ -35,36 +39,51 @@ record HeapLimit(long bytes) {
         return growth <= 0 || store.heapBytes() + growth <= bytes;
     }
 
-    private static long growth(RowStore store, List<TransactionStep> steps) {
-        return steps.stream().mapToLong(step -> growth(store, step)).sum();
-    }
+    /**
+     * An upper bound on the additional memory that steps take.
+     *
+     * @param replaced the rows that earlier steps have replaced or deleted. Each frees its memory only once
+     */
+    private record Growth(RowStore store, Set<Map.Entry<String, Key>> replaced) {
 
-    private static long growth(RowStore store, TransactionStep step) {
-        if (step instanceof TransactionStep.Put put) {
-            return growth(store, put.table(), put.key(), put.value().remaining());
+        long of(List<TransactionStep> steps) {
+            long sum = 0;
+            for (TransactionStep step : steps) {
+                sum += of(step);
+            }
+            return sum;
         }
-        if (step instanceof TransactionStep.Update update) {
-            return update.value()
-                    .map(value -> growth(store, update.table(), update.key(), value.remaining()))
+
+        private long of(TransactionStep step) {
+            if (step instanceof TransactionStep.Put put) {
+                return of(put.table(), put.key(), put.value().remaining());
+            }
+            if (step instanceof TransactionStep.Update update) {
+                return update.value()
+                        .map(value -> of(update.table(), update.key(), value.remaining()))
+                        .orElse(0L);
+            }
+            if (step instanceof TransactionStep.Branch branch) {
+                Growth otherwise = new Growth(store, new HashSet<>(replaced));
+                long most = Math.max(of(branch.then()), otherwise.of(branch.otherwise()));
+                replaced.addAll(otherwise.replaced);
+                return most;
+            }
+            if (step instanceof TransactionStep.Add add) {
+                return of(add.table(), add.key(), Long.BYTES);
+            }
+            return step instanceof TransactionStep.Delete delete ? -freed(delete.table(), delete.key()) : 0;
+        }
+
+        long of(String table, Key key, int valueBytes) {
+            return key.length() + valueBytes + Limits.ROW_HEAP_BYTES - freed(table, key);
+        }
+
+        private long freed(String table, Key key) {
+            return SnapshotReads.get(store, table, key)
+                    .filter(row -> replaced.add(Map.entry(table, key)))
+                    .map(row -> (long) key.length() + row.value().remaining() + Limits.ROW_HEAP_BYTES)
                     .orElse(0L);
         }
-        if (step instanceof TransactionStep.Branch branch) {
-            return Math.max(growth(store, branch.then()), growth(store, branch.otherwise()));
-        }
-        if (step instanceof TransactionStep.Add add) {
-            return growth(store, add.table(), add.key(), Long.BYTES);
-        }
-        return step instanceof TransactionStep.Delete delete ? -heapBytes(store, delete.table(), delete.key()) : 0;
-    }
-
-    private static long growth(RowStore store, String table, Key key, int valueBytes) {
-        return key.length() + valueBytes + Limits.ROW_HEAP_BYTES - heapBytes(store, table, key);
-    }
-
-    /** The memory that a row takes; 0 if it does not exist. */
-    private static long heapBytes(RowStore store, String table, Key key) {
-        return SnapshotReads.get(store, table, key)
-                .map(row -> (long) key.length() + row.value().remaining() + Limits.ROW_HEAP_BYTES)
-                .orElse(0L);
     }
 }

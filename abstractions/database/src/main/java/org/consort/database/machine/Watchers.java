@@ -105,7 +105,10 @@ final class Watchers {
 
     /** Something was written. Costs nothing if nobody watches. */
     void wake(DatabaseStateMachine machine) {
-        if ((!all.isEmpty() || !waiting.isEmpty()) && !awake.get() && awake.compareAndSet(false, true)) {
+        if ((!all.isEmpty() || !waiting.isEmpty())
+                && registry.hasServed()
+                && !awake.get()
+                && awake.compareAndSet(false, true)) {
             machine.context().callback(this::read);
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.ConsortException;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
@@ -24,6 +26,7 @@ import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
+import org.consort.database.TransactionStep;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.spi.Settings;
@@ -147,6 +150,16 @@ class TablesTest {
                 Optional.of(DatabaseError.QUOTA),
                 cluster.settled(Outcome.of(b.submit(more))).rejection());
 
+        Transaction deletesTwice = Transaction.builder()
+                .delete("t", Key.of(0L))
+                .delete("t", Key.of(0L))
+                .put("u", next, value)
+                .put("t", next, value)
+                .build();
+        assertEquals(
+                Optional.of(DatabaseError.QUOTA),
+                cluster.settled(Outcome.of(b.submit(deletesTwice))).rejection());
+
         cluster.settled(b.put("t", Key.of(0L), value));
         Transaction instead = Transaction.builder()
                 .delete("t", Key.of(0L))
@@ -256,6 +269,55 @@ class TablesTest {
         pinned.close();
         assertThrows(IllegalStateException.class, () -> pinned.get("t", Key.of("a")));
         assertThrows(ConsortException.class, () -> a.snapshotAt(next + 1000));
+    }
+
+    @Test
+    void a_snapshot_whose_request_was_cancelled_keeps_no_rows() {
+        put("a", "1");
+        assertTrue(a.linearizableSnapshot().cancel(false));
+        cluster.settle();
+        put("a", "2");
+        cluster.settled(a.compact(put("a", "3")));
+        put("a", "4");
+        assertEquals(
+                b.statistics().get("database.history.pinned"), a.statistics().get("database.history.pinned"));
+    }
+
+    @Test
+    void a_node_shows_nothing_of_the_log_before_its_first_join() {
+        List<Long> heard = new ArrayList<>();
+        Cluster.Node joiner = cluster.prepare(0);
+        Database database = (Database) joiner.model.api();
+        database.watch(Watch.of("t", KeyRange.all()), new WatchListener() {
+            @Override
+            public void changed(long revision, List<RowEvent> events) {
+                heard.add(revision);
+            }
+
+            @Override
+            public void compacted(long after, long to) {
+                heard.add(-1L);
+            }
+        });
+        joiner.machine.viewChanged(joiner.entered());
+        put("a", "1");
+        joiner.catchUp();
+        joiner.settle();
+        assertThrows(NotExecutedException.class, () -> database.get("t", Key.of("a")));
+
+        cluster.join(joiner);
+        assertEquals("1", database.get("t", Key.of("a")).orElseThrow().text());
+        long after = put("a", "2");
+        assertEquals(List.of(after), heard);
+    }
+
+    @Test
+    void a_step_copies_its_value() {
+        byte[] value = {'1'};
+        TransactionStep step = new TransactionStep.Put("t", Key.of("a"), ByteBuffer.wrap(value), Optional.empty(), 0);
+        value[0] = '2';
+        cluster.settled(a.submit(new Transaction(List.of(step), Optional.empty(), false)));
+        assertEquals("1", a.get("t", Key.of("a")).orElseThrow().text());
     }
 
     @Test

@@ -355,7 +355,7 @@ class WatchesTest {
         open.forEach(Checked::register);
         node.machine = (DatabaseStateMachine) next.machine(node);
         node.restore(state);
-        node.save();
+        node.machine.viewChanged(node.entered());
     }
 
     private void returnToEarlierState(int writes) throws IOException {
