@@ -89,9 +89,7 @@ record AuthService(Store store, Executor hasher) {
 
     CompletableFuture<EmptyResponse> addUser(Credentials client, UserAddRequest request) {
         EtcdError.USER_EMPTY.throwIf(request.getName().isEmpty());
-        if (!request.getHashedPassword().isEmpty()) {
-            throw EtcdError.own(Status.UNIMPLEMENTED, "hashed passwords are not supported: send the password");
-        }
+        refuseHash(request.getHashedPassword());
         CompletableFuture<StoredAuth.User> hashed = request.getOptions().getNoPassword()
                 ? completedFuture(Passwords.userWithoutPassword())
                 : hash(client, request.getPassword());
@@ -102,15 +100,25 @@ record AuthService(Store store, Executor hasher) {
     }
 
     CompletableFuture<EmptyResponse> changePassword(Credentials client, PasswordRequest request) {
+        refuseHash(request.getHashedPassword());
         return hash(client, request.getPassword())
-                .thenCompose(user -> change(
-                        client,
-                        auth -> auth.putUsers(
-                                request.getName(),
-                                user.toBuilder()
-                                        .addAllRoles(
-                                                userIn(auth, request.getName()).getRolesList())
-                                        .build())));
+                .thenCompose(hashed -> change(client, auth -> {
+                    StoredAuth.User user = userIn(auth, request.getName());
+                    if (user.getHash().isEmpty()) {
+                        throw EtcdError.own(
+                                Status.FAILED_PRECONDITION,
+                                "this user was added without a password: delete it, and add it again with one");
+                    }
+                    auth.putUsers(
+                            request.getName(),
+                            hashed.toBuilder().addAllRoles(user.getRolesList()).build());
+                }));
+    }
+
+    private static void refuseHash(String hashedPassword) {
+        if (!hashedPassword.isEmpty()) {
+            throw EtcdError.own(Status.UNIMPLEMENTED, "hashed passwords are not supported: send the password");
+        }
     }
 
     CompletableFuture<EmptyResponse> deleteUser(Credentials client, NameRequest request) {

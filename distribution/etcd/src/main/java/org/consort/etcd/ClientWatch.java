@@ -189,8 +189,10 @@ final class ClientWatch {
         Users users = store.localUsers();
         try {
             if (!users.equals(checked)) {
-                users.access(call.credentials()).checkRead(range);
-                checked = users;
+                Access access = users.access(call.credentials());
+                access.checkRead(range);
+                // A token of the file can be revoked without a change of the users.
+                checked = users.isEnforced() && access.user().isEmpty() ? null : users;
             }
             return true;
         } catch (StatusRuntimeException refused) {

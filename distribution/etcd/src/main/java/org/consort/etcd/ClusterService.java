@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.consort.Group;
 import org.consort.Member;
+import org.consort.View;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
@@ -24,6 +25,7 @@ import org.consort.etcd.proto.MemberListResponse;
 import org.consort.etcd.proto.ResponseHeader;
 import org.consort.etcd.proto.RevisionRequest;
 import org.consort.etcd.proto.StatusResponse;
+import org.jspecify.annotations.Nullable;
 
 /** The services {@code Cluster} and {@code Maintenance}. The cluster is the group's view. */
 final class ClusterService {
@@ -38,18 +40,27 @@ final class ClusterService {
     private final Executor readers;
     private CompletableFuture<?> announcement = completedFuture(0);
 
+    private @Nullable View announcedIn;
+
     ClusterService(Store store, boolean isRestricted, Executor readers) {
         this.isRestricted = isRestricted;
         this.store = store;
         this.readers = readers;
     }
 
-    /** Stores this node's URL for the other members, unless they have it. Event loop; a later call makes up for a failure. */
+    /**
+     * Stores this node's URL for the other members, unless they have it. It does so once in each view, so two servers of one node don't keep overwriting each
+     * other. Event loop; a later call makes up for a failure.
+     */
     void announce(String url) {
         String name = store.group().self().name();
         if (store.group().state() == Group.State.ACTIVE && announcement.isDone()) {
+            boolean isAnnounced = store.view().equals(announcedIn)
+                    && !announcement.isCompletedExceptionally()
+                    && urlOf(name).isPresent();
+            announcedIn = store.view();
             announcement = markAsRestricted()
-                    .thenCompose(marked -> urlOf(name).equals(Optional.of(url))
+                    .thenCompose(marked -> isAnnounced || urlOf(name).equals(Optional.of(url))
                             ? completedFuture(0L)
                             : store.withTables(() -> store.database()
                                     .put(Store.MEMBERS, keyOf(name), url.getBytes(StandardCharsets.UTF_8))));
@@ -110,7 +121,7 @@ final class ClusterService {
         String leader = statistics.get("quorum.leader");
         return store.view().members().stream()
                 .filter(member -> leader == null || member.id().toString().equals(leader))
-                .filter(member -> store.group().state() == Group.State.ACTIVE)
+                .filter(member -> store.group().state() == Group.State.ACTIVE && !store.awaitsFirstMajority())
                 .map(Member::name)
                 .findFirst();
     }
@@ -134,22 +145,18 @@ final class ClusterService {
     CompletableFuture<HashResponse> hash(Credentials client, RevisionRequest request) {
         Store.Read all = new Store.Read(KeyRange.all(), Math.max(0, request.getRevision()), Integer.MAX_VALUE, false);
         return store.authorize(client, Access::checkRoot)
-                .thenCompose(users -> store.read(client, all, readers))
-                .thenApplyAsync(
-                        found -> {
-                            CRC32C hash = new CRC32C();
-                            found.range()
-                                    .rows()
-                                    .forEach(row ->
-                                            hash.update(Rows.keyValue(row).toByteArray()));
-                            long compacted = store.compactRevision();
-                            return HashResponse.newBuilder()
-                                    .setHeader(store.header(found.revision()))
-                                    .setHash((int) hash.getValue())
-                                    .setCompactRevision(compacted == 0 ? -1 : compacted)
-                                    .build();
-                        },
-                        readers);
+                .thenCompose(users -> store.read(client, all, readers, this::hashOf));
+    }
+
+    private HashResponse hashOf(Store.Found found) {
+        CRC32C hash = new CRC32C();
+        found.range().rows().forEach(row -> hash.update(Rows.keyValue(row).toByteArray()));
+        long compacted = store.compactRevision();
+        return HashResponse.newBuilder()
+                .setHeader(store.header(found.revision()))
+                .setHash((int) hash.getValue())
+                .setCompactRevision(compacted == 0 ? -1 : compacted)
+                .build();
     }
 
     private Optional<String> urlOf(String member) {

@@ -11,6 +11,12 @@ import java.time.Instant;
  */
 record Credentials(String token, String commonName, Instant shownAt) {
 
+    private static final String BEARER = "Bearer ";
+
+    Credentials {
+        token = token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
+    }
+
     /** Omits the token. */
     @Override
     public String toString() {

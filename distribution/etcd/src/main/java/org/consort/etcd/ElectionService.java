@@ -212,7 +212,11 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
     }
 
     private CompletableFuture<Store.Found> candidates(Credentials client, ByteString name, long revision) {
-        return store.read(client, new Store.Read(prefix(name), revision, Integer.MAX_VALUE, revision == 0), readers);
+        return store.read(
+                client,
+                new Store.Read(prefix(name), revision, Integer.MAX_VALUE, revision == 0),
+                readers,
+                found -> found);
     }
 
     private static RequestOp.Builder delete(ByteString key) {

@@ -19,6 +19,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs an {@link EtcdServer} for the configuration {@code org.consort.etcd}. It starts again when the groups of the container change. */
 @Component(
@@ -33,7 +35,10 @@ public final class EtcdComponent {
     private static final Pattern BOOKKEEPING =
             Pattern.compile("(service|component|felix|osgi|config)\\..*|.*\\.target");
 
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdComponent.class);
+
     private final EtcdServer server;
+    private final GrpcLog grpcLog;
 
     /** Opens the port. {@code status} reports a failure. */
     @Activate
@@ -58,11 +63,14 @@ public final class EtcdComponent {
                         EtcdSettings.PID + ": this node is not in group '" + name + "': set 'group' to one of "
                                 + groups.stream().map(Group::name).toList()));
         this.server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin));
+        this.grpcLog = GrpcLog.redirect(
+                text -> LOG.warn("etcd front end: gRPC reports: {}. Further reports are dropped for a minute", text));
     }
 
     /** Closes the port. */
     @Deactivate
     public void close() {
         server.close();
+        grpcLog.close();
     }
 }

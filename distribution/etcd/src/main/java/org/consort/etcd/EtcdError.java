@@ -46,6 +46,7 @@ enum EtcdError {
     INVALID_TOKEN(Status.UNAUTHENTICATED, "invalid auth token"),
     INVALID_AUTH_MANAGEMENT(Status.INVALID_ARGUMENT, "invalid auth management"),
     NO_LEADER(Status.UNAVAILABLE, "no leader"),
+    STOPPED(Status.UNAVAILABLE, "server stopped"),
     TIMEOUT(Status.UNAVAILABLE, "request timed out"),
     CONNECTION_LOST(Status.UNAVAILABLE, "request timed out, possibly due to connection lost");
 

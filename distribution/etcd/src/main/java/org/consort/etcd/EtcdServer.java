@@ -1,5 +1,7 @@
 package org.consort.etcd;
 
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -43,6 +45,7 @@ public final class EtcdServer implements AutoCloseable {
     private final Server server;
     private final String url;
     private String lastWarning = "";
+    private int secondsWithoutMajority;
 
     private EtcdServer(Store store, EtcdSettings settings, Threads threads) throws IOException {
         this.group = store.group();
@@ -50,7 +53,7 @@ public final class EtcdServer implements AutoCloseable {
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
         Routes routes = new Routes(store, settings, cluster, threads);
         PortSharing port = new PortSharing(
-                settings.tls(), settings.limits(), channel -> JsonGateway.install(channel, routes, group));
+                settings.tls(), settings.limits(), channel -> JsonGateway.install(channel, routes, store));
         this.server = NettyServerBuilder.forAddress(settings.address())
                 .channelFactory(port::newServerChannel)
                 .bossEventLoopGroup(threads.loops())
@@ -58,6 +61,8 @@ public final class EtcdServer implements AutoCloseable {
                 .directExecutor()
                 .fallbackHandlerRegistry(new GrpcMethods(routes, threads.loop(), port))
                 .maxInboundMessageSize(MESSAGE_BYTES)
+                // As in etcd. With gzip, a few bytes from anyone would cost the event loop megabytes.
+                .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)
                 .maxConnectionIdle(JsonGateway.IDLE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
@@ -133,6 +138,13 @@ public final class EtcdServer implements AutoCloseable {
             LOG.warn("group={} guarantees less than etcd clients expect: {}; see docs/etcd.md", group.name(), warning);
         }
         lastWarning = warning;
+        secondsWithoutMajority = store.awaitsFirstMajority() ? secondsWithoutMajority + 1 : 0;
+        if (secondsWithoutMajority % 60 == 10) {
+            LOG.warn(
+                    "group={} has no etcd keys yet, and serves no etcd clients until a majority of {} has joined: start the other nodes, and check the seeds",
+                    group.name(),
+                    group.view().quorumOf());
+        }
     }
 
     /** How the group guarantees less than etcd; empty if it does not. */

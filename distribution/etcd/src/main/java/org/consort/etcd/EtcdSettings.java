@@ -7,16 +7,25 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyException;
+import java.security.KeyFactory;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.consort.spi.PrivateFile;
 import org.consort.spi.Settings;
 
@@ -38,6 +47,11 @@ record EtcdSettings(
         Duration progressInterval) {
 
     static final String PID = "org.consort.etcd";
+
+    private static final Pattern URL = Pattern.compile("https?://([^\\s/,:\\[]+|\\[[^\\s/,]+])(?::([1-9]\\d{0,4}))?");
+
+    /** By the type of the key. */
+    private static final Map<String, String> SIGNATURES = Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA");
 
     private static final List<String> KNOWN = List.of(
             "table",
@@ -99,7 +113,7 @@ record EtcdSettings(
                 address.isUnresolved(),
                 "'host' is '" + address.getHostString() + "', which is not a known name or address");
         refuseIf(
-                advertise.filter(url -> !url.matches("https?://[^\\s/,]+")).isPresent(),
+                advertise.filter(url -> !isUrl(url)).isPresent(),
                 "'advertise' must be one URL, such as http://node1:2379");
         refuseIf(
                 address.getAddress().isAnyLocalAddress() && advertise.isEmpty(),
@@ -110,6 +124,11 @@ record EtcdSettings(
                 "on '" + address.getHostString()
                         + "', anyone who can reach this machine could change the keys. Set 'credentials' or 'tls.ca'."
                         + " If you have enabled etcd's own authentication, or trust the network, set 'anonymous = true'");
+    }
+
+    private static boolean isUrl(String text) {
+        Matcher parts = URL.matcher(text);
+        return parts.matches() && (parts.group(2) == null || Integer.parseInt(parts.group(2)) <= 65_535);
     }
 
     /** The URL at which clients reach a server that has this port. */
@@ -129,9 +148,11 @@ record EtcdSettings(
         refuseIf(
                 !pem.contains("BEGIN PRIVATE KEY"),
                 "'tls.key' must be an unencrypted key in PKCS #8. 'openssl pkcs8 -topk8 -nocrypt -in FILE' converts one");
-        try (InputStream chain = Files.newInputStream(certificate.orElseThrow())) {
+        try {
+            byte[] chain = Files.readAllBytes(certificate.orElseThrow());
             SslContextBuilder builder = SslContextBuilder.forServer(
-                    chain, new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
+                    new ByteArrayInputStream(chain), new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
+            checkPair(chain, pem);
             authorities.ifPresent(file -> builder.trustManager(file.toFile()).clientAuth(ClientAuth.REQUIRE));
             // gRPC offers only HTTP/2. A client that offers both, such as curl, wants JSON.
             return Optional.of(builder.applicationProtocolConfig(new ApplicationProtocolConfig(
@@ -141,8 +162,27 @@ record EtcdSettings(
                             ApplicationProtocolNames.HTTP_1_1,
                             ApplicationProtocolNames.HTTP_2))
                     .build());
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new IllegalArgumentException(PID + ": the TLS files can't be used: " + e, e);
+        }
+    }
+
+    /** With the key of another certificate, the port would open, but every handshake would fail. */
+    private static void checkPair(byte[] chain, String pem) throws GeneralSecurityException {
+        PublicKey certified = CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(chain))
+                .getPublicKey();
+        String type = certified.getAlgorithm();
+        if (!SIGNATURES.containsKey(type)) {
+            return;
+        }
+        byte[] key = Base64.getMimeDecoder().decode(pem.replaceFirst("(?s).*?BEGIN PRIVATE KEY-*([^-]*).*", "$1"));
+        Signature signature = Signature.getInstance(SIGNATURES.get(type));
+        signature.initSign(KeyFactory.getInstance(type).generatePrivate(new PKCS8EncodedKeySpec(key)));
+        byte[] signed = signature.sign();
+        signature.initVerify(certified);
+        if (!signature.verify(signed)) {
+            throw new KeyException("'tls.key' is not the key of the first certificate in 'tls.certificate'");
         }
     }
 

@@ -12,13 +12,15 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consort.Group;
 import org.consort.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,15 +39,15 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
 
     private final Routes routes;
-    private final Group group;
+    private final Store store;
     private @Nullable Call current;
 
-    private JsonGateway(Routes routes, Group group) {
+    private JsonGateway(Routes routes, Store store) {
         this.routes = routes;
-        this.group = group;
+        this.store = store;
     }
 
-    static void install(Channel channel, Routes routes, Group group) {
+    static void install(Channel channel, Routes routes, Store store) {
         channel.config()
                 .setWriteBufferWaterMark(
                         new WriteBufferWaterMark(GrpcMethods.SEND_BUFFER_BYTES / 2, GrpcMethods.SEND_BUFFER_BYTES));
@@ -55,7 +57,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
                         new HttpServerCodec(),
                         new HttpServerKeepAliveHandler(),
                         new HttpObjectAggregator(BODY_BYTES),
-                        new JsonGateway(routes, group));
+                        new JsonGateway(routes, store));
     }
 
     @Override
@@ -88,16 +90,27 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
                             .formatted(ClusterService.VERSION, ClusterService.CLUSTER_VERSION));
         } else if (path.equals("/health")) {
             call.await(
-                    Outcome.of(group.readPoint()),
-                    read -> call.respond(
-                            read.isDone() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                            "{\"health\":\"" + read.isDone() + "\"}"));
+                    isHealthy(request),
+                    isHealthy -> call.respond(
+                            isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            "{\"health\":\"" + isHealthy + "\"}"));
         } else if (request.method().equals(HttpMethod.POST)) {
             call.start(routes, route(path), request.content().toString(StandardCharsets.UTF_8));
         } else {
             route(path);
             throw EtcdError.own(Status.UNIMPLEMENTED, "use POST, not " + request.method());
         }
+    }
+
+    /** A liveness probe asks for a serializable check, so that a node is not restarted because others are down. */
+    private CompletableFuture<Boolean> isHealthy(FullHttpRequest request) {
+        if (new QueryStringDecoder(request.uri())
+                .parameters()
+                .getOrDefault("serializable", List.of())
+                .contains("true")) {
+            return CompletableFuture.completedFuture(!store.hasLeft());
+        }
+        return Outcome.of(store.group().readPoint()).thenApply(read -> read.isDone() && !store.awaitsFirstMajority());
     }
 
     private Route<?> route(String path) {

@@ -21,8 +21,8 @@ record KvService(Store store, int transactionLimit, Executor readers) {
         Store.Read read =
                 new Store.Read(query.range(), query.revision(), query.rowsToFetch(), !request.getSerializable());
         Executor executor = request.getRangeEnd().isEmpty() ? Runnable::run : readers;
-        return store.read(client, read, executor)
-                .thenApplyAsync(found -> query.response(found.range(), store.header(found.revision())), executor);
+        return store.read(
+                client, read, executor, found -> query.response(found.range(), store.header(found.revision())));
     }
 
     CompletableFuture<PutResponse> put(Credentials client, PutRequest request) {

@@ -20,9 +20,11 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -53,7 +55,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     private final BufferLimit buffers;
     private final Consumer<Channel> json;
     private final Map<List<SocketAddress>, String> commonNames = new HashMap<>();
-    private int connections;
+    private final Set<Channel> connections = new HashSet<>();
     private long nextWarningNanos = System.nanoTime();
 
     /** @param json adds the handlers for HTTP/1.1 to a connection */
@@ -78,6 +80,9 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     ServerChannel newServerChannel() {
         NioServerSocketChannel server = new NioServerSocketChannel();
         server.pipeline().addLast(this);
+        // gRPC closes only its own connections.
+        var unused = server.closeFuture()
+                .addListener(closed -> List.copyOf(connections).forEach(Channel::close));
         return server;
     }
 
@@ -96,13 +101,13 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         Channel channel = (Channel) accepted;
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         var unused = server.channel().eventLoop().register(channel);
-        if (connections >= limit) {
+        if (connections.size() >= limit) {
             warn("refusing connections, because " + limit + " are open: close some, or raise 'connections.limit'");
             var unusedToo = channel.close();
             return;
         }
-        connections++;
-        var unusedListener = channel.closeFuture().addListener(closed -> connections--);
+        connections.add(channel);
+        var unusedListener = channel.closeFuture().addListener(closed -> connections.remove(channel));
         tls.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
         channel.pipeline().addLast(new Detector(server, channel));
     }

@@ -47,19 +47,27 @@ final class Routes {
     static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     static final int MOST_CALLS = 1 << 16;
+    /** The number of calls limits the memory of such requests. They must pass, because they renew the leases. */
+    private static final int SMALL_REQUEST_BYTES = 256;
+
     private static final String MEMBERSHIP = "a node joins or leaves when it is started or stopped; see docs/etcd.md";
     private static final EmptyRequest EMPTY = EmptyRequest.getDefaultInstance();
 
     private final Store store;
     private final List<Route<?>> all = new ArrayList<>();
     private final Set<Call> calls = new HashSet<>();
+    private final long bytesLimit;
     private int checksWithoutLeader;
+
+    /** The size of the requests that calls hold. */
+    private long bytes;
 
     /** Implements a method that has one request and one response. */
     private interface Unary<Q> extends BiFunction<Credentials, Q, CompletableFuture<? extends Message>> {}
 
     Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
         this.store = store;
+        this.bytesLimit = settings.limits().bufferBytes();
         addKv(new KvService(store, settings.limits().operations(), threads.readers()));
         AtomicInteger watches = new AtomicInteger();
         add(
@@ -82,6 +90,7 @@ final class Routes {
 
     /** Begins a call. Throws etcd's error if the call is refused. */
     <Q extends Message> Call.Handler<Q> start(Route<Q> route, Call call) {
+        EtcdError.STOPPED.throwIf(store.hasLeft());
         EtcdError.TOO_MANY_REQUESTS.throwIf(calls.size() >= MOST_CALLS);
         EtcdError.NO_LEADER.throwIf(call.requiresLeader() && hasNoLeader());
         calls.add(call);
@@ -91,19 +100,53 @@ final class Routes {
             timer.cancel(false);
             calls.remove(call);
         });
-        return route.handlers().apply(call);
+        return new LimitedHandler<>(call, route.handlers().apply(call));
+    }
+
+    /** Counts a request towards the limit of all requests, until the call gets its next one or ends. */
+    private final class LimitedHandler<Q extends Message> implements Call.Handler<Q> {
+
+        private final Call.Handler<Q> handler;
+        private int size;
+
+        LimitedHandler(Call call, Call.Handler<Q> handler) {
+            this.handler = handler;
+            call.whenEnded(() -> resize(0));
+        }
+
+        private void resize(int next) {
+            bytes += next - size;
+            size = next;
+        }
+
+        @Override
+        public void onRequest(Q request) {
+            resize(request.getSerializedSize());
+            EtcdError.TOO_MANY_REQUESTS.throwIf(bytes > bytesLimit && size > SMALL_REQUEST_BYTES);
+            handler.onRequest(request);
+        }
+
+        @Override
+        public void onHalfClose() {
+            handler.onHalfClose();
+        }
     }
 
     /** Only a stream, or a call that waits for a lock, may last. Its client must have logged in, if that is required. */
     private void checkLongCall(Route<?> route, Call call) {
         EtcdError.TIMEOUT.throwIf(!route.streams() && !call.isWaiting());
-        call.await(store.authorize(call.credentials(), access -> {}), users -> {});
+        store.whenJoined(call, () -> call.await(store.authorize(call.credentials(), access -> {}), users -> {}));
     }
 
-    /** Ends the calls that require a leader if this node has none. Called once a second. A change of the stack blocks the group for less. */
+    /**
+     * Ends all calls if this node has left the group, and those that require a leader if it has none. Called once a second. A change of the stack blocks the
+     * group for less.
+     */
     void checkLeader() {
-        checksWithoutLeader = store.group().state() == Group.State.ACTIVE ? 0 : checksWithoutLeader + 1;
-        if (hasNoLeader()) {
+        checksWithoutLeader = hasLeader() ? 0 : checksWithoutLeader + 1;
+        if (store.hasLeft()) {
+            List.copyOf(calls).forEach(call -> call.close(EtcdError.STOPPED.status()));
+        } else if (hasNoLeader()) {
             calls.stream()
                     .filter(Call::requiresLeader)
                     .toList()
@@ -112,7 +155,11 @@ final class Routes {
     }
 
     private boolean hasNoLeader() {
-        return checksWithoutLeader > 1 && store.group().state() != Group.State.ACTIVE;
+        return checksWithoutLeader > 1 && !hasLeader();
+    }
+
+    private boolean hasLeader() {
+        return store.group().state() == Group.State.ACTIVE && !store.awaitsFirstMajority();
     }
 
     private void addKv(KvService kv) {
@@ -242,7 +289,9 @@ final class Routes {
     private <Q extends Message> void unary(String names, Q prototype, Unary<Q> method) {
         add(names, prototype, false, call -> request -> {
             EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize() > REQUEST_BYTES);
-            call.await(method.apply(call.credentials(), request), response -> {
+            CompletableFuture<? extends Message> result = method.apply(call.credentials(), request);
+            call.whenEnded(() -> result.cancel(false));
+            call.await(result, response -> {
                 call.send(response);
                 call.close(Status.OK);
             });

@@ -107,7 +107,30 @@ final class Store {
 
     /** Whether the replica is unfit for local reads. A member that recovers from its log goes back to its last snapshot. */
     boolean isJoining() {
-        return group.state() == Group.State.JOINING;
+        return group.state() == Group.State.JOINING || awaitsFirstMajority();
+    }
+
+    /** Whether this node is out of the group for good, so that its replica no longer changes. */
+    boolean hasLeft() {
+        return group.state() == Group.State.LEFT;
+    }
+
+    /**
+     * Whether the store is new, and most of the static members are missing. They may have the real store: a node that has lost its disk, and finds
+     * nobody, founds an empty group.
+     */
+    boolean awaitsFirstMajority() {
+        Group.State state = group.state();
+        if (state == Group.State.JOINING || state == Group.State.LEFT) {
+            return false;
+        }
+        View view = view();
+        return view.policy() == View.Policy.STATIC
+                && view.quorumOf().stream()
+                                .filter(name -> view.member(name).isPresent())
+                                .count()
+                        <= view.quorumOf().size() / 2
+                && !database.tables().containsKey(MEMBERS);
     }
 
     /** Runs a task now, or when this node has joined, unless the call ends first. Event loop. */
@@ -210,22 +233,36 @@ final class Store {
     /** @param revision the current one, even if an earlier one was read */
     record Found(RangeResult range, long revision) {}
 
-    /** Reads on the executor, because that takes time in proportion to the range. */
-    CompletableFuture<Found> read(Credentials credentials, Read read, Executor executor) {
+    /**
+     * Reads on the executor, because that takes time in proportion to the range. One task reads and converts the rows, so they never wait in a queue. It
+     * does neither if the result was cancelled.
+     */
+    <T> CompletableFuture<T> read(Credentials credentials, Read read, Executor executor, Function<Found, T> response) {
         CompletableFuture<DatabaseSnapshot> opened =
                 read.isLinearizable() ? database.linearizableSnapshot() : completedFuture(database.snapshot());
-        return opened.thenApplyAsync(
-                snapshot -> {
-                    try (snapshot) {
-                        EtcdError.NO_LEADER.throwIf(!read.isLinearizable() && isJoining());
-                        users(scan(snapshot, AUTH, KeyRange.only(authKey), 1).rows().stream()
-                                        .findFirst())
-                                .access(credentials)
-                                .checkRead(read.range());
-                        return new Found(scanAt(snapshot, read), snapshot.revision());
-                    }
-                },
-                executor);
+        CompletableFuture<T> result = new CompletableFuture<>();
+        var unused = opened.thenAcceptAsync(
+                        snapshot -> {
+                            try (snapshot) {
+                                if (!result.isDone()) {
+                                    result.complete(response.apply(find(credentials, read, snapshot)));
+                                }
+                            }
+                        },
+                        executor)
+                .exceptionally(failure -> {
+                    result.completeExceptionally(failure);
+                    return null;
+                });
+        return result;
+    }
+
+    private Found find(Credentials credentials, Read read, DatabaseSnapshot snapshot) {
+        EtcdError.NO_LEADER.throwIf(!read.isLinearizable() && isJoining());
+        users(scan(snapshot, AUTH, KeyRange.only(authKey), 1).rows().stream().findFirst())
+                .access(credentials)
+                .checkRead(read.range());
+        return new Found(scanAt(snapshot, read), snapshot.revision());
     }
 
     private RangeResult scanAt(DatabaseSnapshot current, Read read) {
@@ -240,7 +277,7 @@ final class Store {
     }
 
     /** A table that does not exist yet counts as empty. */
-    private static RangeResult scan(DatabaseSnapshot snapshot, String table, KeyRange range, int limit) {
+    private RangeResult scan(DatabaseSnapshot snapshot, String table, KeyRange range, int limit) {
         try {
             List<Row> rows = limit == 0 ? List.of() : snapshot.scan(table, range, limit);
             return new RangeResult(rows, rows.size() < limit ? rows.size() : snapshot.count(table, range));
@@ -248,6 +285,7 @@ final class Store {
             if (e.errorCode() != DatabaseError.NO_SUCH_TABLE) {
                 throw e;
             }
+            EtcdError.NO_LEADER.throwIf(awaitsFirstMajority());
             return new RangeResult(List.of(), 0);
         }
     }
@@ -300,6 +338,7 @@ final class Store {
     }
 
     private CompletableFuture<Long> create(String name) {
+        EtcdError.NO_LEADER.throwIf(awaitsFirstMajority());
         return database.create(name)
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.TABLE_EXISTS)
                         ? completedFuture(0L)

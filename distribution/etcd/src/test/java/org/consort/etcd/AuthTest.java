@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.RequestOp;
 import org.consort.etcd.proto.RoleRequest;
 import org.consort.etcd.proto.TxnRequest;
+import org.consort.etcd.proto.UserAddOptions;
 import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
 import org.consort.etcd.proto.WatchCreateRequest;
@@ -164,6 +166,54 @@ class AuthTest extends ThreeServers {
         auth("UserChangePassword", PasswordRequest.newBuilder().setName("u").setPassword("other"));
 
         assertFails(EtcdError.INVALID_TOKEN, () -> b.put("b", "v"));
+    }
+
+    @Test
+    void a_change_never_gives_a_user_a_password_that_nobody_has_chosen() {
+        auth(
+                "UserAdd",
+                UserAddRequest.newBuilder()
+                        .setName("certified")
+                        .setOptions(UserAddOptions.newBuilder().setNoPassword(true)));
+        assertThrows(
+                StatusRuntimeException.class,
+                () -> auth("UserChangePassword", PasswordRequest.newBuilder().setName("certified")));
+        assertThrows(
+                StatusRuntimeException.class,
+                () -> auth(
+                        "UserChangePassword",
+                        PasswordRequest.newBuilder().setName("u").setHashedPassword("JDJh")));
+
+        assertFails(EtcdError.AUTH_FAILED, () -> logIn(b, "certified", ""));
+        assertFails(EtcdError.AUTH_FAILED, () -> logIn(b, "u", ""));
+    }
+
+    @Test
+    void a_token_may_be_a_bearer_token() {
+        clients.get(2).with("authorization", "Bearer " + token).put("b", "v");
+    }
+
+    @Test
+    void a_watch_ends_when_its_token_is_removed_from_the_file(@TempDir Path folder) throws IOException {
+        Path file = Files.createFile(
+                folder.resolve("tokens"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(file, "x = " + "x".repeat(32));
+        TestClient client = new TestClient(start(consort.group("a"), Map.of("credentials", file.toString())))
+                .with("token", "x".repeat(32));
+        clients.add(client);
+        var stream = client.watchStream()
+                .send(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("b"))));
+        assertTrue(stream.next().getCreated());
+        a.put("b", "before");
+        assertEquals(1, stream.next().getEventsCount());
+
+        Files.writeString(file, "other = " + "y".repeat(32));
+        a.put("b", "after");
+
+        WatchResponse last = stream.next();
+        assertTrue(last.getCanceled() && last.getEventsCount() == 0, last.toString());
     }
 
     @Test

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.grpc.CallOptions;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
@@ -21,13 +24,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.consort.Group;
 import org.consort.etcd.proto.EmptyRequest;
+import org.consort.etcd.proto.PutRequest;
+import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.RangeResponse;
 import org.consort.etcd.proto.UserAddOptions;
 import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
+import org.consort.etcd.proto.WatchCreateRequest;
+import org.consort.etcd.proto.WatchRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +81,115 @@ class PortTest extends ThreeServers {
                         .body()
                         .lines()
                         .count());
+    }
+
+    @Test
+    void a_json_watch_ends_when_its_server_stops() throws Exception {
+        try (Socket socket = new Socket("127.0.0.1", servers.get(0).port())) {
+            String body = "{\"create_request\":{\"key\":\"aw==\"}}";
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream()
+                    .write(("POST /v3/watch HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+                            .getBytes(StandardCharsets.US_ASCII));
+            assertEquals('H', socket.getInputStream().read());
+            servers.get(0).close();
+            assertTrue(
+                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).contains("created"));
+        }
+    }
+
+    @Test
+    void a_node_that_has_left_serves_nothing() throws Exception {
+        var stream = a.watchStream().send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()));
+        assertTrue(stream.next().getCreated());
+        consort.stop("a");
+
+        TestClient.assertFails(
+                EtcdError.STOPPED, () -> a.range(TestClient.rangeOf("k", "").setSerializable(true)));
+        TestClient.assertFails(EtcdError.STOPPED, stream::next);
+        assertError(503, "false", post("/health?serializable=true", ""));
+    }
+
+    @Test
+    void a_serializable_health_check_needs_no_other_node() throws Exception {
+        consort.cut("a");
+        consort.awaitState("a", Group.State.BLOCKED);
+        assertError(503, "false", post("/health", ""));
+        assertEquals(200, post("/health?serializable=true", "").statusCode());
+    }
+
+    @Test
+    void compressed_requests_are_refused() {
+        var put = a.open(
+                        "etcdserverpb.KV/Put",
+                        PutResponse.getDefaultInstance(),
+                        CallOptions.DEFAULT.withCompression("gzip"))
+                .send(TestClient.putOf("k", "v"))
+                .halfClose();
+        assertEquals(
+                Status.Code.UNIMPLEMENTED,
+                assertThrows(StatusRuntimeException.class, put::next)
+                        .getStatus()
+                        .getCode());
+    }
+
+    @Test
+    void the_memory_of_requests_in_progress_is_limited() throws IOException {
+        WatchRequest.Builder large = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder())
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(
+                                99,
+                                UnknownFieldSet.Field.newBuilder()
+                                        .addLengthDelimited(TestClient.bytes("x".repeat(1_000_000)))
+                                        .build())
+                        .build());
+        try (TestClient client = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "8")))) {
+            var first = client.watchStream();
+            for (int i = 0; i < 8; i++) {
+                assertTrue((i == 0 ? first : client.watchStream())
+                        .send(large)
+                        .next()
+                        .getCreated());
+            }
+            TestClient.assertFails(
+                    EtcdError.TOO_MANY_REQUESTS, client.watchStream().send(large)::next);
+            client.grant(60);
+
+            first.send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()))
+                    .next();
+            assertTrue(client.watchStream().send(large).next().getCreated());
+        }
+    }
+
+    @Test
+    void malformed_requests_do_not_flood_the_log() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        GrpcLog log = GrpcLog.redirect(lines::add);
+        try {
+            for (int i = 0; i < 20; i++) {
+                // The name of a user is text, but these bytes are not UTF-8.
+                assertThrows(
+                        StatusRuntimeException.class,
+                        () -> a.call(
+                                "etcdserverpb.Auth/UserGet",
+                                PutRequest.newBuilder().setKey(ByteString.fromHex("ff"))));
+            }
+        } finally {
+            log.close();
+        }
+        assertEquals(1, lines.size(), lines.toString());
+    }
+
+    @Test
+    void the_key_must_belong_to_the_certificate(@TempDir Path folder) throws Exception {
+        CertificateBuilder builder = new CertificateBuilder().subject("CN=a").setIsCertificateAuthority(true);
+        Path key = Files.writeString(
+                folder.resolve("key"), builder.buildSelfSigned().getPrivateKeyPEM());
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        Path certificate = Files.writeString(
+                folder.resolve("certificate"), builder.buildSelfSigned().getCertificatePEM());
+        assertRefused("is not the key", Map.of("tls.key", key.toString(), "tls.certificate", certificate.toString()));
     }
 
     @Test
@@ -165,6 +284,7 @@ class PortTest extends ThreeServers {
         assertRefused("closest match: 'port'", Map.of("prot", "1"));
         assertRefused("set 'advertise'", Map.of("host", "0.0.0.0"));
         assertRefused("anyone who can reach", Map.of("host", "0.0.0.0", "advertise", "http://node:2379"));
+        assertRefused("must be one URL", Map.of("advertise", "http://node:99999"));
         assertRefused("belongs to Consort", Map.of("table", "scheduler.jobs"));
         assertRefused("'credentials' is empty", Map.of("credentials", ""));
         Map<String, String> taken = Map.of("port", String.valueOf(servers.get(0).port()));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.Map;
 import org.consort.Group;
+import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
@@ -59,6 +60,9 @@ class RecoveryTest {
                     EtcdError.NO_LEADER,
                     () -> client.range(TestClient.rangeOf("k", "").setSerializable(true)));
 
+            // This takes as long as the first check of the watch's login.
+            TestClient.assertFails(
+                    EtcdError.TIMEOUT, client.open("etcdserverpb.KV/Put", PutResponse.getDefaultInstance())::next);
             consort.resume("a");
             consort.resume("b");
 

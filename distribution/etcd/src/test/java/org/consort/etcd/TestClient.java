@@ -131,13 +131,17 @@ final class TestClient implements AutoCloseable {
     }
 
     <R extends Message> Exchange<R> open(String method, R prototype) {
+        return open(method, prototype, CallOptions.DEFAULT);
+    }
+
+    <R extends Message> Exchange<R> open(String method, R prototype, CallOptions options) {
         MethodDescriptor<Message, R> descriptor = MethodDescriptor.newBuilder(
                         ProtoLiteUtils.<Message>marshaller(EmptyRequest.getDefaultInstance()),
                         ProtoLiteUtils.marshaller(prototype))
                 .setFullMethodName(method)
                 .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                 .build();
-        Exchange<R> exchange = new Exchange<>(channel.newCall(descriptor, CallOptions.DEFAULT));
+        Exchange<R> exchange = new Exchange<>(channel.newCall(descriptor, options));
         Metadata copy = new Metadata();
         copy.merge(headers);
         exchange.call.start(exchange, copy);

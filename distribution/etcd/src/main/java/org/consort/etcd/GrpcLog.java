@@ -1,0 +1,56 @@
+package org.consort.etcd;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+
+/**
+ * Passes on one message of gRPC's log per minute. gRPC logs a stack trace for each malformed request, with {@code java.util.logging}. In a container, that
+ * would go to the console's file, and any client could fill the disk. Thread-safe.
+ */
+final class GrpcLog extends Handler {
+
+    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A logger forgets its handlers if nothing refers to it. */
+    private final Logger source = Logger.getLogger("io.grpc");
+
+    private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
+    private final Consumer<String> target;
+
+    private GrpcLog(Consumer<String> target) {
+        this.target = target;
+    }
+
+    /** Takes over gRPC's log until it is closed. */
+    static GrpcLog redirect(Consumer<String> target) {
+        GrpcLog log = new GrpcLog(target);
+        log.source.addHandler(log);
+        log.source.setUseParentHandlers(false);
+        return log;
+    }
+
+    @Override
+    public void publish(LogRecord record) {
+        long now = System.nanoTime();
+        long due = dueNanos.get();
+        if (now - due >= 0 && dueNanos.compareAndSet(due, now + PAUSE_NANOS)) {
+            String text = new SimpleFormatter().formatMessage(record)
+                    + (record.getThrown() == null ? "" : ": " + record.getThrown());
+            target.accept(text.replaceAll("\\p{Cntrl}", " "));
+        }
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {
+        source.removeHandler(this);
+        source.setUseParentHandlers(true);
+    }
+}
