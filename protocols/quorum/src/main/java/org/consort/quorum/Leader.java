@@ -148,7 +148,7 @@ final class Leader implements VotePredicate {
         Progress successor = null;
         for (Progress other : targets) {
             boolean older = other.ordinal() < (successor == null ? context.ordinal() : successor.ordinal());
-            if (older && isFit(other) && other.matched() >= delivery.committed()) {
+            if (older && isFit(other) && !other.refuses() && other.matched() >= delivery.committed()) {
                 successor = other;
             }
         }
@@ -158,6 +158,7 @@ final class Leader implements VotePredicate {
         }
         if (successor == null && !context.durable().isDurable()) {
             context.sender().skip(to, log.base(), log.numbersAt(log.base().position()));
+            context.status().leaves(to);
         } else {
             context.host()
                     .complain(

@@ -124,6 +124,11 @@ final class Progress {
         return refusals > REFUSALS_LIMIT;
     }
 
+    /** True if its last answer was a refusal. Then it may lack even the entry at {@link #matched}. */
+    boolean refuses() {
+        return refusals > 0;
+    }
+
     /** The member says that its log has not begun, which counts as a refusal. */
     void greets() {
         refusals++;

@@ -299,8 +299,8 @@ final class RaftMachine {
      */
     UndeliveredTail salvage() {
         if (delivery.isWitness()) {
-            // Its entries do not follow its state.
-            return new UndeliveredTail(List.of(0L, 0L), List.of());
+            // Its entries do not follow its state. It ranks with a joiner whose log has not begun.
+            return new UndeliveredTail(List.of(0L, -1L), List.of());
         }
         List<UndeliveredTail.Entry> entries = new ArrayList<>();
         for (long position = Math.max(delivery.delivered(), log.base().position()) + 1;
@@ -360,7 +360,8 @@ final class RaftMachine {
 
     private void goIfAlone() {
         if (leaving && delivery.view().size() == 1 && log.view().size() == 1) {
-            context.host().excluded("this member left as the last member");
+            context.host()
+                    .excluded(delivery.isWitness() ? CommitDelivery.LEFT_OUT : "this member left as the last member");
         }
     }
 

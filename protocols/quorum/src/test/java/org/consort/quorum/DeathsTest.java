@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Leaders that die, and blocks that must be delivered exactly once. */
@@ -122,20 +124,7 @@ class DeathsTest {
     /** The joiner leads, but never had what c lacks. It needs c's vote to commit anything, even c's removal. */
     @Test
     void a_voter_with_a_gap_in_its_log_votes_until_it_is_removed_and_delivers_nothing() {
-        Cluster cluster = new Cluster(3, Map.of());
-        cluster.isolate("c");
-        cluster.at("a").submit(1, 100);
-        cluster.at("a").admit("d");
-        cluster.settle();
-        // The suspicion lets a commit the view. It is withdrawn before c loses its vote.
-        cluster.suspect("a", "c");
-        cluster.join("d", cluster.at("a").view());
-        cluster.trust("a", "c");
-        cluster.run(60);
-        assertEquals("a#1,b#1,c#1,d#1", cluster.at("d").says("voters"));
-
-        cluster.crash("a");
-        cluster.crash("b");
+        Cluster cluster = joinerAndVoterWithGap(frame -> false);
         cluster.at("c").read(7);
         cluster.at("c").submit(2, 100);
         cluster.run(2_000);
@@ -148,6 +137,50 @@ class DeathsTest {
         assertEquals(List.of(), cluster.at("c").delivered);
         assertEquals(Map.of(), cluster.at("c").readable);
         assertEquals(1, cluster.at("c").views.size());
+    }
+
+    /** The leader's base is all that it knows to be committed, so c looks as if it were up to date. */
+    @Test
+    void a_voter_with_a_gap_is_not_asked_to_take_over() {
+        AtomicBoolean hasBase = new AtomicBoolean();
+        Cluster cluster = joinerAndVoterWithGap(frame ->
+                frame.to().equals("d") && hasBase.getAndSet(hasBase.get() || frame.kind() == MessageKind.BASE));
+        cluster.at("d").submit(3, 100);
+        cluster.run(5_000);
+
+        assertEquals(List.of(3L), cluster.at("d").delivered);
+        assertEquals(CommitDelivery.LEFT_OUT, cluster.at("c").excluded);
+    }
+
+    /** Otherwise a leader that wants to leave could choose the witness as its successor. */
+    @Test
+    void a_witness_is_removed_even_if_it_does_not_ask_for_it() {
+        Cluster cluster = joinerAndVoterWithGap(frame -> false);
+        cluster.lose(frame -> frame.kind() == MessageKind.LEAVE);
+        cluster.run(2_000);
+
+        assertEquals("d#1", cluster.at("d").says("voters"));
+        assertEquals(CommitDelivery.LEFT_OUT, cluster.at("c").excluded);
+    }
+
+    /** Lets d join while c is cut off, and then kills a and b. */
+    private static Cluster joinerAndVoterWithGap(Predicate<Cluster.Sent> isLostDuringJoin) {
+        Cluster cluster = new Cluster(3, Map.of());
+        cluster.isolate("c");
+        cluster.at("a").submit(1, 100);
+        cluster.at("a").admit("d");
+        cluster.settle();
+        // The suspicion lets a commit the view. It is withdrawn before c loses its vote.
+        cluster.suspect("a", "c");
+        cluster.lose(isLostDuringJoin);
+        cluster.join("d", cluster.at("a").view());
+        cluster.trust("a", "c");
+        cluster.run(60);
+        assertEquals("a#1,b#1,c#1,d#1", cluster.at("d").says("voters"));
+        cluster.crash("a");
+        cluster.crash("b");
+        cluster.lose(frame -> false);
+        return cluster;
     }
 
     /** The joiner may be in the half that is left. */
