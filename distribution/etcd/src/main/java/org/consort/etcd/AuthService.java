@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
 import org.consort.database.DatabaseError;
 import org.consort.etcd.proto.AuthStatusResponse;
@@ -34,7 +34,7 @@ import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.UsersResponse;
 
 /** The service {@code Auth}. All users and roles are one row, so each change is one conditional write. */
-record AuthService(Store store, Executor hasher) {
+record AuthService(Store store, ThreadPoolExecutor hasher) {
 
     private static final Comparator<Permission> BY_KEY =
             Comparator.comparing(Permission::getKey, ByteString.unsignedLexicographicalComparator());
@@ -65,17 +65,35 @@ record AuthService(Store store, Executor hasher) {
 
     /** A token of Consort's token file is a password for any name, and stands for itself. */
     CompletableFuture<AuthenticateResponse> authenticate(PasswordRequest request) {
-        return store.currentUsers()
-                .thenCompose(users -> {
-                    EtcdError.AUTH_NOT_ENABLED.throwIf(!users.isEnforced());
-                    return users.clientOf(request.getPassword()).isPresent()
-                            ? completedFuture(request.getPassword())
-                            : CompletableFuture.supplyAsync(() -> logIn(users, request), hasher);
-                })
-                .thenApply(token -> AuthenticateResponse.newBuilder()
-                        .setHeader(store.header())
-                        .setToken(token)
-                        .build());
+        CompletableFuture<AuthenticateResponse> response = new CompletableFuture<>();
+        var unused = store.currentUsers()
+                .thenAccept(users -> authenticate(users, request, response))
+                .exceptionally(failure -> {
+                    response.completeExceptionally(failure);
+                    return null;
+                });
+        return response;
+    }
+
+    /** A cancelled login gives up its place in the queue. */
+    private void authenticate(Users users, PasswordRequest request, CompletableFuture<AuthenticateResponse> response) {
+        EtcdError.AUTH_NOT_ENABLED.throwIf(!users.isEnforced());
+        if (users.clientOf(request.getPassword()).isPresent()) {
+            response.complete(responseWith(request.getPassword()));
+        } else {
+            Runnable task = () -> {
+                var unused = response.completeAsync(() -> responseWith(logIn(users, request)), Runnable::run);
+            };
+            hasher.execute(task);
+            var unused = response.whenComplete((done, failure) -> hasher.remove(task));
+        }
+    }
+
+    private AuthenticateResponse responseWith(String token) {
+        return AuthenticateResponse.newBuilder()
+                .setHeader(store.header())
+                .setToken(token)
+                .build();
     }
 
     private static String logIn(Users users, PasswordRequest request) {

@@ -1,7 +1,10 @@
 package org.consort.etcd;
 
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import io.grpc.HandlerRegistry;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -9,6 +12,8 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -48,7 +53,7 @@ final class GrpcMethods extends HandlerRegistry {
     private <Q extends Message> ServerMethodDefinition<Q, Message> define(Route<Q> route) {
         // A server only writes responses, so their marshaller needs no particular prototype.
         MethodDescriptor<Q, Message> method = MethodDescriptor.newBuilder(
-                        ProtoLiteUtils.marshaller(route.prototype()),
+                        new RequestMarshaller<>(route.prototype()),
                         ProtoLiteUtils.<Message>marshaller(EmptyResponse.getDefaultInstance()))
                 .setFullMethodName(route.name())
                 .setType(
@@ -63,6 +68,34 @@ final class GrpcMethods extends HandlerRegistry {
             Credentials credentials = new Credentials(token, commonName, Instant.now());
             return new GrpcCall<>(call, loop, credentials, "true".equals(headers.get(HAS_LEADER))).start(routes, route);
         });
+    }
+
+    /** Discards unknown fields. On the heap, they can take a hundred times their size. */
+    private static final class RequestMarshaller<Q extends Message> implements MethodDescriptor.Marshaller<Q> {
+
+        private final Parser<Q> parser;
+
+        @SuppressWarnings("unchecked") // A message's parser parses its own type.
+        RequestMarshaller(Q prototype) {
+            parser = DiscardUnknownFieldsParser.wrap((Parser<Q>) prototype.getParserForType());
+        }
+
+        @Override
+        public Q parse(InputStream in) {
+            try {
+                return parser.parseFrom(in instanceof KnownLength ? in.readNBytes(in.available()) : in.readAllBytes());
+            } catch (IOException e) {
+                throw Status.INTERNAL
+                        .withDescription("invalid protobuf message")
+                        .withCause(e)
+                        .asRuntimeException();
+            }
+        }
+
+        @Override
+        public InputStream stream(Q request) {
+            return request.toByteString().newInput();
+        }
     }
 
     private static final class GrpcCall<Q extends Message> extends Call {

@@ -47,8 +47,8 @@ final class Routes {
     static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     static final int MOST_CALLS = 1 << 16;
-    /** The number of calls limits the memory of such requests. They must pass, because they renew the leases. */
-    private static final int SMALL_REQUEST_BYTES = 256;
+    /** Clients without permissions have their own, smaller limits, so they can't crowd out the others. */
+    private static final int ANONYMOUS_FRACTION = 16;
 
     private static final String MEMBERSHIP = "a node joins or leaves when it is started or stopped; see docs/etcd.md";
     private static final EmptyRequest EMPTY = EmptyRequest.getDefaultInstance();
@@ -56,18 +56,18 @@ final class Routes {
     private final Store store;
     private final List<Route<?>> all = new ArrayList<>();
     private final Set<Call> calls = new HashSet<>();
-    private final long bytesLimit;
+    private final CallLimit limit;
+    private final CallLimit anonymousLimit;
     private int checksWithoutLeader;
-
-    /** The size of the requests that calls hold. */
-    private long bytes;
 
     /** Implements a method that has one request and one response. */
     private interface Unary<Q> extends BiFunction<Credentials, Q, CompletableFuture<? extends Message>> {}
 
     Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
         this.store = store;
-        this.bytesLimit = settings.limits().bufferBytes();
+        long bytes = settings.limits().bufferBytes();
+        this.limit = new CallLimit(MOST_CALLS, bytes);
+        this.anonymousLimit = new CallLimit(MOST_CALLS / ANONYMOUS_FRACTION, bytes / ANONYMOUS_FRACTION);
         addKv(new KvService(store, settings.limits().operations(), threads.readers()));
         AtomicInteger watches = new AtomicInteger();
         add(
@@ -91,8 +91,8 @@ final class Routes {
     /** Begins a call. Throws etcd's error if the call is refused. */
     <Q extends Message> Call.Handler<Q> start(Route<Q> route, Call call) {
         EtcdError.STOPPED.throwIf(store.hasLeft());
-        EtcdError.TOO_MANY_REQUESTS.throwIf(calls.size() >= MOST_CALLS);
         EtcdError.NO_LEADER.throwIf(call.requiresLeader() && hasNoLeader());
+        CallLimit.Entry entry = (store.lacksPermissions(call.credentials()) ? anonymousLimit : limit).admit(call);
         calls.add(call);
         ScheduledFuture<?> timer = call.loop()
                 .schedule(() -> call.run(() -> checkLongCall(route, call)), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -100,36 +100,19 @@ final class Routes {
             timer.cancel(false);
             calls.remove(call);
         });
-        return new LimitedHandler<>(call, route.handlers().apply(call));
-    }
+        Call.Handler<Q> handler = route.handlers().apply(call);
+        return new Call.Handler<>() {
+            @Override
+            public void onRequest(Q request) {
+                entry.hold(request);
+                handler.onRequest(request);
+            }
 
-    /** Counts a request towards the limit of all requests, until the call gets its next one or ends. */
-    private final class LimitedHandler<Q extends Message> implements Call.Handler<Q> {
-
-        private final Call.Handler<Q> handler;
-        private int size;
-
-        LimitedHandler(Call call, Call.Handler<Q> handler) {
-            this.handler = handler;
-            call.whenEnded(() -> resize(0));
-        }
-
-        private void resize(int next) {
-            bytes += next - size;
-            size = next;
-        }
-
-        @Override
-        public void onRequest(Q request) {
-            resize(request.getSerializedSize());
-            EtcdError.TOO_MANY_REQUESTS.throwIf(bytes > bytesLimit && size > SMALL_REQUEST_BYTES);
-            handler.onRequest(request);
-        }
-
-        @Override
-        public void onHalfClose() {
-            handler.onHalfClose();
-        }
+            @Override
+            public void onHalfClose() {
+                handler.onHalfClose();
+            }
+        };
     }
 
     /** Only a stream, or a call that waits for a lock, may last. Its client must have logged in, if that is required. */

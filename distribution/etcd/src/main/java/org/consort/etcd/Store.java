@@ -187,6 +187,21 @@ final class Store {
         return users(database.get(AUTH, authKey));
     }
 
+    /** Whether this member's replica shows that a client may not read or write any key. The replica may lag, so this is no reason to refuse it. */
+    boolean lacksPermissions(Credentials credentials) {
+        if (group.state() == Group.State.JOINING) {
+            return false;
+        }
+        try {
+            Access access = localUsers().access(credentials);
+            return !access.isRoot()
+                    && access.readable().isEmpty()
+                    && access.writable().isEmpty();
+        } catch (StatusRuntimeException refused) {
+            return true;
+        }
+    }
+
     /** Reads the users linearizably. */
     CompletableFuture<Users> currentUsers() {
         return withTables(() -> database.read(AUTH, authKey)).thenApply(this::users);

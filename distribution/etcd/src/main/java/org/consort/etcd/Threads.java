@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * @param readers for reads of ranges, which may be large
  * @param hasher for passwords; it refuses work if too much is waiting
  */
-record Threads(EventLoopGroup loops, ExecutorService readers, ExecutorService hasher) {
+record Threads(EventLoopGroup loops, ExecutorService readers, ThreadPoolExecutor hasher) {
 
     private static final int WAITING_PASSWORDS = 64;
 

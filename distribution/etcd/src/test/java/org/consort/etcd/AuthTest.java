@@ -5,6 +5,7 @@ import static org.consort.etcd.TestClient.bytes;
 import static org.consort.etcd.TestClient.putOf;
 import static org.consort.etcd.TestClient.rangeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consort.database.Key;
@@ -186,6 +189,46 @@ class AuthTest extends ThreeServers {
 
         assertFails(EtcdError.AUTH_FAILED, () -> logIn(b, "certified", ""));
         assertFails(EtcdError.AUTH_FAILED, () -> logIn(b, "u", ""));
+    }
+
+    @Test
+    void clients_without_a_login_cannot_crowd_out_the_others() throws IOException {
+        EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "8"));
+        WatchRequest.Builder large = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("x".repeat(400_000))));
+        try (TestClient anonymous = new TestClient(server);
+                TestClient known = new TestClient(server).with("token", token)) {
+            assertTrue(anonymous.watchStream().send(large).next().getCanceled());
+            assertFails(EtcdError.TOO_MANY_REQUESTS, anonymous.watchStream().send(large)::next);
+
+            known.put("b", "x".repeat(1_000_000));
+        }
+    }
+
+    @Test
+    void a_cancelled_login_leaves_the_queue_of_passwords() {
+        CompletableFuture<Runnable> queued = new CompletableFuture<>();
+        CompletableFuture<Runnable> removed = new CompletableFuture<>();
+        ThreadPoolExecutor busy = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>()) {
+            @Override
+            public void execute(Runnable task) {
+                queued.complete(task);
+            }
+
+            @Override
+            public boolean remove(Runnable task) {
+                return removed.complete(task);
+            }
+        };
+        Store store = new Store(
+                consort.group("a"), EtcdSettings.of(Map.of(), Path.of("")), CompletableFuture.completedFuture(0));
+        var login = new AuthService(store, busy).authenticate(PasswordRequest.getDefaultInstance());
+        Runnable task = queued.join();
+        assertFalse(removed.isDone());
+
+        login.cancel(false);
+
+        assertEquals(task, removed.orTimeout(30, TimeUnit.SECONDS).join());
     }
 
     @Test

@@ -23,16 +23,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.etcd.proto.Compare;
 import org.consort.etcd.proto.EmptyRequest;
 import org.consort.etcd.proto.PutRequest;
 import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.RangeResponse;
+import org.consort.etcd.proto.RequestOp;
+import org.consort.etcd.proto.TxnRequest;
 import org.consort.etcd.proto.UserAddOptions;
 import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
@@ -136,14 +140,7 @@ class PortTest extends ThreeServers {
     @Test
     void the_memory_of_requests_in_progress_is_limited() throws IOException {
         WatchRequest.Builder large = WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder())
-                .setUnknownFields(UnknownFieldSet.newBuilder()
-                        .addField(
-                                99,
-                                UnknownFieldSet.Field.newBuilder()
-                                        .addLengthDelimited(TestClient.bytes("x".repeat(1_000_000)))
-                                        .build())
-                        .build());
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(TestClient.bytes("x".repeat(1_000_000))));
         try (TestClient client = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "8")))) {
             var first = client.watchStream();
             for (int i = 0; i < 8; i++) {
@@ -159,6 +156,37 @@ class PortTest extends ThreeServers {
             first.send(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder()))
                     .next();
             assertTrue(client.watchStream().send(large).next().getCreated());
+        }
+    }
+
+    @Test
+    void unknown_fields_are_not_kept() throws IOException {
+        WatchRequest.Builder padded = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder())
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(
+                                99,
+                                UnknownFieldSet.Field.newBuilder()
+                                        .addLengthDelimited(TestClient.bytes("x".repeat(1_000_000)))
+                                        .build())
+                        .build());
+        try (TestClient client = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "8")))) {
+            for (int i = 0; i < 10; i++) {
+                assertTrue(client.watchStream().send(padded).next().getCreated());
+            }
+        }
+    }
+
+    @Test
+    void the_operations_of_a_transaction_count_towards_the_memory_limit() throws IOException {
+        TxnRequest.Builder inner = TxnRequest.newBuilder()
+                .addAllCompare(Collections.nCopies(
+                        40_000,
+                        Compare.newBuilder().setKey(TestClient.bytes("k")).build()));
+        TxnRequest.Builder outer =
+                TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(inner));
+        try (TestClient client = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "8")))) {
+            TestClient.assertFails(EtcdError.TOO_MANY_REQUESTS, () -> client.txn(outer));
         }
     }
 
