@@ -66,6 +66,22 @@ class JoinTest {
         }
     }
 
+    /** The joiner never has the newest entry, and it needs 300 ms to confirm one. */
+    @Test
+    void a_distant_node_joins_while_the_group_writes() {
+        TestCluster cluster = new TestCluster("a");
+        cluster.network.latencyNanos = 150 * TestNetwork.MILLI;
+        cluster.startAll("a");
+        Group b = cluster.start("b");
+
+        for (int i = 0; i < 400; i++) {
+            var unused = cluster.history("a").add("entry " + i);
+            cluster.network.run(50);
+        }
+
+        assertEquals(Group.State.ACTIVE, b.state(), b.stateDetail());
+    }
+
     @Test
     void a_node_that_is_not_the_first_seed_waits_and_says_why() {
         TestCluster cluster = new TestCluster("a", "b");

@@ -28,7 +28,6 @@ import org.consort.host.runtime.JvmDisk;
 final class TestNetwork {
 
     static final long MILLI = 1_000_000L;
-    private static final long LATENCY_NANOS = MILLI / 10;
 
     private record Event(long atNanos, long order, Runnable task) {}
 
@@ -49,6 +48,8 @@ final class TestNetwork {
 
     /** How many frames may be on their way over one link. */
     int room = Integer.MAX_VALUE;
+
+    long latencyNanos = MILLI / 10;
 
     private long nowNanos = 1_000;
     private long order;
@@ -79,7 +80,7 @@ final class TestNetwork {
     }
 
     void afterLatency(Runnable task) {
-        after(LATENCY_NANOS, task);
+        after(latencyNanos, task);
     }
 
     /** Runs events for this time. */

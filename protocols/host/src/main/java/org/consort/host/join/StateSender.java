@@ -42,7 +42,7 @@ final class StateSender {
     /** The longest time that the snapshot's writer waits for the joiner before it continues in a file. */
     private static final long WRITER_WAIT_NANOS = 1_000_000_000L;
 
-    /** How far a joiner may lag when it is admitted. The group then waits for about this long. */
+    /** How far a joiner may lag when it is admitted, unless it is far away. The group then waits for about this long. */
     private static final long DELAY_LIMIT_NANOS = 100_000_000L;
 
     final Member joiner;
@@ -192,7 +192,8 @@ final class StateSender {
      */
     boolean hasCaughtUp(long nowNanos) {
         boolean hasAll = stream.isWritten() && stream.processed() == stream.end();
-        return hasAll || delayNanos <= DELAY_LIMIT_NANOS && nowNanos - markNanos <= DELAY_LIMIT_NANOS;
+        long limitNanos = Math.max(DELAY_LIMIT_NANOS, 2 * stream.roundTripNanos());
+        return hasAll || delayNanos <= limitNanos && nowNanos - markNanos <= limitNanos;
     }
 
     /** How many bytes per second each member may write, for this joiner's sake. Called once for each tick. */

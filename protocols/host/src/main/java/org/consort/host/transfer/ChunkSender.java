@@ -192,6 +192,11 @@ public final class ChunkSender {
         return tail.appendedBytes();
     }
 
+    /** See {@link CongestionWindow#roundTripNanos}. */
+    public long roundTripNanos() {
+        return congestion.roundTripNanos();
+    }
+
     /** What the joiner has received. */
     public long confirmed() {
         return confirmed;

@@ -41,6 +41,11 @@ public final class CongestionWindow {
         return bytes;
     }
 
+    /** The path's round trip without this transfer's queue; 0 if it is not known yet. */
+    public long roundTripNanos() {
+        return baseNanos == NONE ? 0 : baseNanos;
+    }
+
     /** The size of a chunk: a link sends nothing else until a whole one is out. */
     public int chunkBytes() {
         return (int) Math.min(RingBuffer.PIECE_BYTES, Long.highestOneBit(Math.max(FIRST_BYTES, bytes) / CHUNKS));
