@@ -13,8 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.RejectedException;
 import org.consort.View;
@@ -46,6 +48,8 @@ final class Store {
     static final String MEMBERS = "etcd.members";
 
     private static final long JOINED_AGAIN_MILLIS = 250;
+    private static final int VOTE_CHECKS = 50;
+    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private final Group group;
     private final CompletableFuture<?> stackChosen;
@@ -120,6 +124,11 @@ final class Store {
      * nobody, founds an empty group.
      */
     boolean awaitsFirstMajority() {
+        return isNewWithoutMajority(name -> true);
+    }
+
+    /** Whether the store is new, and at most half of the static members are in the view and count. */
+    private boolean isNewWithoutMajority(Predicate<String> counts) {
         Group.State state = group.state();
         if (state == Group.State.JOINING || state == Group.State.LEFT) {
             return false;
@@ -127,10 +136,16 @@ final class Store {
         View view = view();
         return view.policy() == View.Policy.STATIC
                 && view.quorumOf().stream()
-                                .filter(name -> view.member(name).isPresent())
+                                .filter(name -> view.member(name).isPresent() && counts.test(name))
                                 .count()
                         <= view.quorumOf().size() / 2
                 && !database.tables().containsKey(MEMBERS);
+    }
+
+    /** The quorum protocol lists its voters as {@code a#1,b#1|a#1}. With other protocols, every member counts. */
+    private boolean votes(String name) {
+        String voters = group.statistics().get("quorum.voters");
+        return voters == null || Stream.of(voters.split("[,|]", -1)).anyMatch(voter -> voter.startsWith(name + "#"));
     }
 
     /** Runs a task now, or when this node has joined, unless the call ends first. Event loop. */
@@ -347,13 +362,19 @@ final class Store {
     <T> CompletableFuture<T> withTables(Supplier<CompletableFuture<T>> request) {
         return (isStackChosen() ? request.get() : stackChosen.thenCompose(chosen -> request.get()))
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.NO_SUCH_TABLE)
-                        ? CompletableFuture.allOf(create(table), create(AUTH), create(MEMBERS))
-                                .thenCompose(created -> request.get())
+                        ? createTables(VOTE_CHECKS).thenCompose(created -> request.get())
                         : failedFuture(failure));
     }
 
+    /** A new member gets its vote after its view. Until then, the founder would acknowledge writes that only it has. */
+    private CompletableFuture<Void> createTables(int checksLeft) {
+        EtcdError.NO_LEADER.throwIf(awaitsFirstMajority() || checksLeft == 0);
+        return isNewWithoutMajority(this::votes)
+                ? completedFuture(checksLeft - 1).thenComposeAsync(this::createTables, AFTER_A_PAUSE)
+                : CompletableFuture.allOf(create(table), create(AUTH), create(MEMBERS));
+    }
+
     private CompletableFuture<Long> create(String name) {
-        EtcdError.NO_LEADER.throwIf(awaitsFirstMajority());
         return database.create(name)
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.TABLE_EXISTS)
                         ? completedFuture(0L)
