@@ -97,8 +97,7 @@ record AuthService(Store store, ThreadPoolExecutor hasher) {
     }
 
     private static String logIn(Users users, PasswordRequest request) {
-        StoredAuth.User user = users.stored().getUsersOrDefault(request.getName(), Passwords.userWithoutPassword());
-        EtcdError.AUTH_FAILED.throwIf(!Passwords.matches(request.getPassword(), user)
+        EtcdError.AUTH_FAILED.throwIf(!users.hasPassword(request.getName(), request.getPassword())
                 || !users.stored().getEnabled());
         return users.token(request.getName(), Instant.now().plus(Users.TOKEN_LIFETIME));
     }

@@ -8,7 +8,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.consort.etcd.proto.StoredAuth;
 
-/** Hashes passwords with PBKDF2 (RFC 8018). This takes about a tenth of a second on purpose, so it has its own thread. */
+/** Hashes passwords with PBKDF2 (RFC 8018). This takes 0.1 to 0.3 seconds on purpose, so it has its own thread. */
 final class Passwords {
 
     private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
@@ -42,6 +42,11 @@ final class Passwords {
 
     static boolean matches(String password, StoredAuth.User user) {
         return MessageDigest.isEqual(hash(password, user), user.getHash().toByteArray());
+    }
+
+    /** For comparisons in memory. It is too easy to crack to be stored. */
+    static byte[] quickDigest(String password, StoredAuth.User user) {
+        return hash(password, user.toBuilder().setIterations(1).build());
     }
 
     private static byte[] hash(String password, StoredAuth.User user) {

@@ -40,6 +40,9 @@ final class Users {
     private final Optional<TokenFile> tokenFile;
     private final Map<String, Access> accessByUser = new ConcurrentHashMap<>();
 
+    /** A quick digest of each user's password, once it has matched. Every change of the users or roles discards these. */
+    private final Map<String, byte[]> verified = new ConcurrentHashMap<>();
+
     /** @param row of the table {@code etcd.auth}; empty if nobody has added a user or role yet */
     Users(Optional<Row> row, Optional<TokenFile> tokenFile) {
         this.revision = row.map(Row::revision).orElse(0L);
@@ -85,6 +88,20 @@ final class Users {
                 .map(this::accessOf)
                 .or(() -> clientOf(credentials.token()).map(client -> Access.of(client.role())))
                 .orElseThrow(EtcdError.INVALID_TOKEN::exception);
+    }
+
+    /**
+     * Checks a password. A repeated login is quick, because etcdctl logs in for every command. A wrong password always takes the full time. Only the thread
+     * for passwords may call this, so that it limits the rate of guesses.
+     */
+    boolean hasPassword(String name, String password) {
+        StoredAuth.User user = stored.getUsersOrDefault(name, Passwords.userWithoutPassword());
+        byte[] digest = Passwords.quickDigest(password, user);
+        boolean matches = MessageDigest.isEqual(digest, verified.get(name)) || Passwords.matches(password, user);
+        if (matches) {
+            verified.put(name, digest);
+        }
+        return matches;
     }
 
     /** Creates a token that every member accepts. It ends when it expires, or when the user's password changes. */

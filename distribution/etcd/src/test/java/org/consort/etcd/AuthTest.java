@@ -232,6 +232,19 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
+    void a_remembered_login_admits_only_the_current_password_of_that_user() {
+        logIn(a, "u", "secret");
+        assertFails(EtcdError.AUTH_FAILED, () -> logIn(a, "u", "wrong"));
+        assertFails(EtcdError.AUTH_FAILED, () -> logIn(a, "u", "wrong"));
+        assertFails(EtcdError.AUTH_FAILED, () -> logIn(a, "other", "secret"));
+
+        auth("UserChangePassword", PasswordRequest.newBuilder().setName("u").setPassword("new"));
+
+        assertFails(EtcdError.AUTH_FAILED, () -> logIn(a, "u", "secret"));
+        logIn(a, "u", "new");
+    }
+
+    @Test
     void a_token_may_be_a_bearer_token() {
         clients.get(2).with("authorization", "Bearer " + token).put("b", "v");
     }
