@@ -98,7 +98,8 @@ final class Users {
         StoredAuth.User user = stored.getUsersOrDefault(name, Passwords.userWithoutPassword());
         byte[] digest = Passwords.quickDigest(password, user);
         boolean matches = MessageDigest.isEqual(digest, verified.get(name)) || Passwords.matches(password, user);
-        if (matches) {
+        // While users can't log in, a quick refusal would show that the password is right.
+        if (matches && stored.getEnabled()) {
             verified.put(name, digest);
         }
         return matches;
