@@ -7,7 +7,7 @@ import org.consort.etcd.proto.TxnRequest;
 /** Limits the number of calls in progress, and the memory of their requests. Event loop. */
 final class CallLimit {
 
-    /** The number of calls limits the memory of such requests. They must pass, because they renew the leases. */
+    /** Small requests always pass, because they renew the leases. The number of calls limits their memory. */
     private static final int SMALL_REQUEST_BYTES = 256;
 
     /** An operation of a transaction may have five bytes on the wire, but it becomes several objects. */

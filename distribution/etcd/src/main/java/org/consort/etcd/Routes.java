@@ -47,7 +47,7 @@ final class Routes {
     static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     static final int MOST_CALLS = 1 << 16;
-    /** Clients without permissions have their own, smaller limits, so they can't crowd out the others. */
+    /** Calls without permissions, logins among them, have their own limits, which are this many times smaller. */
     private static final int ANONYMOUS_FRACTION = 16;
 
     private static final String MEMBERSHIP = "a node joins or leaves when it is started or stopped; see docs/etcd.md";

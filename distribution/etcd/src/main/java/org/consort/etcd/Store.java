@@ -202,7 +202,7 @@ final class Store {
         return users(database.get(AUTH, authKey));
     }
 
-    /** Whether this member's replica shows that a client may not read or write any key. The replica may lag, so this is no reason to refuse it. */
+    /** Whether the credentials are invalid, or allow no key; false while this node joins. The replica may lag, so this only chooses a limit. */
     boolean lacksPermissions(Credentials credentials) {
         if (group.state() == Group.State.JOINING) {
             return false;
