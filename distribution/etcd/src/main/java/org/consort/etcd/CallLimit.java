@@ -1,6 +1,7 @@
 package org.consort.etcd;
 
 import com.google.protobuf.Message;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consort.etcd.proto.TxnRequest;
 
@@ -15,18 +16,23 @@ final class CallLimit {
 
     private final int callsLimit;
     private final long bytesLimit;
+    private final Function<Credentials, EtcdError> refusal;
     private int calls;
     private long bytes;
 
-    CallLimit(int callsLimit, long bytesLimit) {
+    /** @param refusal the error for a client that exceeds a limit */
+    CallLimit(int callsLimit, long bytesLimit, Function<Credentials, EtcdError> refusal) {
+        this.refusal = refusal;
         this.callsLimit = callsLimit;
         this.bytesLimit = bytesLimit;
     }
 
     /** Counts a call until it ends. Throws etcd's error if there are too many. */
     Entry admit(Call call) {
-        EtcdError.TOO_MANY_REQUESTS.throwIf(calls >= callsLimit);
-        Entry entry = new Entry();
+        if (calls >= callsLimit) {
+            throw refusal.apply(call.credentials()).exception();
+        }
+        Entry entry = new Entry(call.credentials());
         calls++;
         call.whenEnded(() -> {
             calls--;
@@ -38,7 +44,12 @@ final class CallLimit {
     /** One call. */
     final class Entry {
 
+        private final Credentials client;
         private long size;
+
+        private Entry(Credentials client) {
+            this.client = client;
+        }
 
         /** Counts a request until the call gets its next one, or ends. Throws etcd's error if there is no room for it. */
         void hold(Message request) {
@@ -48,7 +59,9 @@ final class CallLimit {
                 size += OPERATION_BYTES * operations(transaction);
             }
             bytes += size;
-            EtcdError.TOO_MANY_REQUESTS.throwIf(bytes > bytesLimit && size > SMALL_REQUEST_BYTES);
+            if (bytes > bytesLimit && size > SMALL_REQUEST_BYTES) {
+                throw refusal.apply(client).exception();
+            }
         }
     }
 

@@ -66,8 +66,8 @@ final class Routes {
     Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
         this.store = store;
         long bytes = settings.limits().bufferBytes();
-        this.limit = new CallLimit(MOST_CALLS, bytes);
-        this.anonymousLimit = new CallLimit(MOST_CALLS / ANONYMOUS_FRACTION, bytes / ANONYMOUS_FRACTION);
+        this.limit = new CallLimit(MOST_CALLS, bytes, client -> EtcdError.TOO_MANY_REQUESTS);
+        this.anonymousLimit = new CallLimit(MOST_CALLS / ANONYMOUS_FRACTION, bytes / ANONYMOUS_FRACTION, this::refusal);
         addKv(new KvService(store, settings.limits().operations(), threads.readers()));
         AtomicInteger watches = new AtomicInteger();
         add(
@@ -113,6 +113,11 @@ final class Routes {
                 handler.onHalfClose();
             }
         };
+    }
+
+    /** A client logs in again only if it is told that its token is invalid. */
+    private EtcdError refusal(Credentials client) {
+        return store.localUsers().isInvalid(client) ? EtcdError.INVALID_TOKEN : EtcdError.TOO_MANY_REQUESTS;
     }
 
     /** Only a stream, or a call that waits for a lock, may last. Its client must have logged in, if that is required. */

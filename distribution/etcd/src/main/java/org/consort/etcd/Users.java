@@ -75,6 +75,13 @@ final class Users {
         return tokenFile.flatMap(file -> file.client(token));
     }
 
+    /** Whether the client has sent a token that is unknown or has expired. */
+    boolean isInvalid(Credentials credentials) {
+        return !credentials.token().isEmpty()
+                && userOf(credentials).isEmpty()
+                && clientOf(credentials.token()).isEmpty();
+    }
+
     /** What a client may do. Throws etcd's error if it must identify itself, but has not. */
     Access access(Credentials credentials) {
         if (!isEnforced()) {

@@ -206,6 +206,15 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
+    void a_large_request_with_a_stale_token_is_told_to_log_in_again() throws IOException {
+        auth("UserChangePassword", PasswordRequest.newBuilder().setName("u").setPassword("new"));
+        EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "4"));
+        try (TestClient stale = new TestClient(server).with("token", token)) {
+            assertFails(EtcdError.INVALID_TOKEN, () -> stale.put("b", "x".repeat(300_000)));
+        }
+    }
+
+    @Test
     void a_cancelled_login_leaves_the_queue_of_passwords() {
         CompletableFuture<Runnable> queued = new CompletableFuture<>();
         CompletableFuture<Runnable> removed = new CompletableFuture<>();
