@@ -56,7 +56,8 @@ class ForceTest {
                 had.add(d.tag());
                 byName.computeIfAbsent(d.at().name(), n -> new HashSet<>()).add(d.tag());
             } else if (event instanceof Event.Installed i
-                    && View.forces(i.view().line()) > 0) {
+                    && View.forces(i.view().line()) > 0
+                    && i.view().size() == 1) {
                 Set<SubmissionTag> kept = byName.getOrDefault(i.at().name(), Set.of());
                 Set<SubmissionTag> lost = new HashSet<>(had);
                 lost.removeAll(kept);
@@ -298,6 +299,15 @@ class ForceTest {
     @Test
     void a_voter_that_can_not_be_let_in_votes() {
         QuorumRuns.FORCED_DURABLE.pass(701_094);
+    }
+
+    /**
+     * A member was forced while its log held an undecided view, and installed that view on the old line. It was killed
+     * before the new line was on disk. The old line then gave the same number to another view.
+     */
+    @Test
+    void an_undecided_view_is_installed_on_the_forced_line() {
+        QuorumRuns.FORCED_DURABLE.pass(1_841_674_565_315_590L);
     }
 
     /** A side that gave way found its log again, and continued alone with it forever. */

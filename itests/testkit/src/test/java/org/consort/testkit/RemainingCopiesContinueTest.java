@@ -69,10 +69,31 @@ class RemainingCopiesContinueTest {
         install('b', LINE, 1, "abcd");
         install('a', LINE, 1, "abcd");
         crash("cd");
-        install('a', LINE, 2, "abd");
+        install('a', LINE + 1, 2, "abd");
         force('a', 3);
 
         assertCaught(false);
+    }
+
+    @Test
+    void another_member_may_be_in_a_view_that_the_forced_member_held_undelivered() {
+        install('a', LINE, 1, "abcde");
+        install('b', LINE, 2, "abcd");
+        crash("cde");
+        install('a', LINE + 1, 2, "abcd");
+        force('a', 3);
+
+        assertCaught(false);
+    }
+
+    @Test
+    void a_new_line_that_no_member_begins_alone_is_checked_at_its_first_view() {
+        install('a', LINE, 1, "abcde");
+        install('b', LINE, 2, "abcd");
+        crash("cde");
+        install('a', LINE + 1, 2, "ab");
+
+        assertCaught(true);
     }
 
     private void assertCaught(boolean caught) {

@@ -3,9 +3,11 @@ package org.consort.testkit.check;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.View;
 
@@ -28,7 +30,9 @@ public final class RemainingCopiesContinue implements Property {
         Set<MemberId> ended = new HashSet<>();
         Set<Long> lines = new HashSet<>();
         long delivered = 0;
-        for (Event event : history.events()) {
+        List<Event> events = history.events();
+        for (int i = 0; i < events.size(); i++) {
+            Event event = events.get(i);
             if (event instanceof Event.Ended) {
                 ended.add(event.at());
             } else if (event instanceof Event.Delivered block) {
@@ -37,11 +41,10 @@ public final class RemainingCopiesContinue implements Property {
                 views.put(event.at(), began.view());
             } else if (event instanceof Event.Installed installed) {
                 View next = installed.view();
-                // What this member had yet to deliver may hold views that were never decided, so only those of the
-                // others count.
                 View last = views.remove(event.at());
                 if (last != null && last.line() != next.line() && lines.add(next.line())) {
-                    Optional<String> wrong = wrong(last, views, ended, delivered >= next.index());
+                    View first = viewAlone(events.subList(i, events.size())).orElse(next);
+                    Optional<String> wrong = wrong(last, first, views, ended, delivered >= first.index());
                     if (wrong.isPresent()) {
                         return Optional.of(next + " follows " + last + ", but " + wrong.get());
                     }
@@ -52,9 +55,22 @@ public final class RemainingCopiesContinue implements Property {
         return Optional.empty();
     }
 
-    private static Optional<String> wrong(View last, Map<MemberId, View> others, Set<MemberId> ended, boolean isLost) {
+    /**
+     * The view in which a member continues alone. The member first installs the views that it held undelivered. It
+     * does that in the same step, so no event of another process comes in between.
+     */
+    private static Optional<View> viewAlone(List<Event> step) {
+        return step.stream()
+                .takeWhile(event -> event.at().equals(step.get(0).at()))
+                .flatMap(event -> event instanceof Event.Installed i ? Stream.of(i.view()) : Stream.empty())
+                .filter(view -> view.size() == 1)
+                .findFirst();
+    }
+
+    private static Optional<String> wrong(
+            View last, View first, Map<MemberId, View> others, Set<MemberId> ended, boolean isLost) {
         Optional<MemberId> ahead = others.entrySet().stream()
-                .filter(each -> !ended.contains(each.getKey()) && isAhead(each.getValue(), last))
+                .filter(each -> !ended.contains(each.getKey()) && isAhead(each.getValue(), last, first))
                 .map(Map.Entry::getKey)
                 .findFirst();
         View latest = others.values().stream()
@@ -75,7 +91,7 @@ public final class RemainingCopiesContinue implements Property {
                 : Optional.empty();
     }
 
-    private static boolean isAhead(View view, View last) {
-        return view.line() == last.line() && view.number() > last.number();
+    private static boolean isAhead(View view, View last, View first) {
+        return view.line() == last.line() && view.number() >= first.number();
     }
 }

@@ -116,7 +116,7 @@ public final class Membership {
     public void continueAlone(boolean isForced) {
         long last = state.lastIndex();
         View before = state.view();
-        View view = state.viewAlone(last + 1, !isForced);
+        View view = state.viewAlone(state.newLine(!isForced));
         Object[] facts = {
             context.name(),
             context.self(),
@@ -196,16 +196,18 @@ public final class Membership {
      * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself, which was not decided. It can't enter that
      * view and continue: then it stays in the one before, and blocks of members that joined later can't be applied.
      *
+     * @param line the line on which this member continues. The held views are installed on it, because they may be
+     *     undecided: the old line may give their numbers to other views
      * @param isSeeking whether this node is recovering the group from its log, and so is in none of these views
      */
-    public int salvage(UndeliveredTail held, boolean isSeeking) {
+    public int salvage(UndeliveredTail held, long line, boolean isSeeking) {
         long before = state.lastIndex();
         boolean follows = true;
         for (UndeliveredTail.Entry entry : held.entries()) {
             if (entry instanceof UndeliveredTail.Entered entered) {
                 follows &= isSeeking || entered.view().contains(context.self());
                 if (follows) {
-                    applier.install(entered.view());
+                    applier.install(onLine(line, entered.view()));
                 }
             } else if (entry instanceof UndeliveredTail.Ordered ordered && applier.knows(ordered.block())) {
                 int next = ordered.block().level() == Delivery.ATOMIC ? 1 : 0;
@@ -214,6 +216,11 @@ public final class Membership {
             }
         }
         return (int) (state.lastIndex() - before);
+    }
+
+    private static View onLine(long line, View view) {
+        return new View(
+                line, view.number(), view.index(), view.policy(), view.quorumOf(), view.nextOrdinal(), view.members());
     }
 
     /** Ends the epoch without a vote, and continues alone with this stack in this view. */

@@ -358,11 +358,12 @@ public final class ForcedStackChange {
             return new Done(go.token(), 0, 0, 0, List.of(), why);
         }
         View before = state.view();
-        int salvaged = membership.salvage(undeliveredTail(), recovery.isSeeking());
+        long line = state.newLine(go.isAutomatic());
+        int salvaged = membership.salvage(undeliveredTail(), line, recovery.isSeeking());
         long last = state.lastIndex();
         Set<String> names = new TreeSet<>();
         List.of(before, state.view()).forEach(view -> view.members().forEach(member -> names.add(member.name())));
-        View view = state.viewAlone(last + 1, go.isAutomatic());
+        View view = state.viewAlone(line);
         long epoch = state.epoch() + 1;
         stackChange.forget();
         if (recovery.isSeeking()) {

@@ -219,19 +219,24 @@ public final class GroupState implements GroupSnapshot.Source {
         return applier.view().filter(view -> view.size() == 1).isPresent();
     }
 
-    /** The next view, with this member alone. If the group continues by itself, its line prevails over no other that was forced as often. */
-    public View viewAlone(long index, boolean isAutomatic) {
+    /** Draws a new line. If the group continues by itself, the line prevails over no other that was forced as often. */
+    public long newLine(boolean isAutomatic) {
+        long drawn = context.environment().timeBasedId();
+        return isAutomatic ? View.siblingLine(view().line(), drawn) : View.forcedLine(view().line(), drawn);
+    }
+
+    /** The next view, with this member alone, on the given line. */
+    public View viewAlone(long line) {
         View now = view();
         Member is = context.introduction();
         int rank = now.rankOf(context.self());
         Member self = rank < 0
                 ? new Member(now.nextOrdinal(), is.id(), is.addresses(), is.properties())
                 : now.members().get(rank);
-        long drawn = context.environment().timeBasedId();
         return new View(
-                isAutomatic ? View.siblingLine(now.line(), drawn) : View.forcedLine(now.line(), drawn),
+                line,
                 now.number() + 1,
-                index,
+                lastIndex() + 1,
                 now.policy(),
                 now.quorumOf(),
                 Math.max(now.nextOrdinal(), self.ordinal() + 1),
@@ -282,7 +287,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Why this member could not be forced to continue alone with another stack; empty if it could. */
     public Optional<String> refusalToForce(ProtocolStack wanted) {
-        return validator.refusal(wanted, viewAlone(0, true), stack, false);
+        return validator.refusal(wanted, viewAlone(newLine(true)), stack, false);
     }
 
     /** The stack as it would run here on this network path; empty if its protocol is not installed. */
