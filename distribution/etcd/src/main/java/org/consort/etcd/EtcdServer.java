@@ -141,7 +141,7 @@ public final class EtcdServer implements AutoCloseable {
         secondsWithoutMajority = store.awaitsFirstMajority() ? secondsWithoutMajority + 1 : 0;
         if (secondsWithoutMajority % 60 == 10) {
             LOG.warn(
-                    "group={} has no etcd keys yet, and serves no etcd clients until a majority of {} has joined: start the other nodes, and check the seeds",
+                    "group={} has no etcd keys yet, and serves no etcd clients until a majority of {} has joined: start the other nodes, and check the seeds. If these names are wrong, see \"Policies\" in docs/configuration.md",
                     group.name(),
                     group.view().quorumOf());
         }

@@ -20,8 +20,47 @@ import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JoinTest {
+
+    @Test
+    void a_node_reports_a_policy_that_the_group_does_not_have() {
+        TestCluster cluster = new TestCluster("a");
+        GroupSettings plain = cluster.settings;
+        GroupSettings fixed = plain.with("policy", "static");
+        cluster.settings = fixed.with("static.members", "a, b, x");
+        cluster.start("a");
+        cluster.settings = fixed.with("static.members", "x, b, a");
+        cluster.start("b");
+        cluster.settings = fixed.with("static.members", "a, b, c");
+        Group c = cluster.start("c");
+        cluster.settings = plain;
+        cluster.start("d");
+
+        cluster.awaitTogether("a", "b", "c", "d");
+        cluster.network.await("a warning", () -> !c.stateDetail().isEmpty());
+
+        assertTrue(
+                c.stateDetail().contains("founded with 'policy = static' and 'static.members = a, b, x'"),
+                c.stateDetail());
+        for (String name : List.of("a", "b", "d")) {
+            assertEquals("", cluster.group(name).stateDetail(), name);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a b c", "a; b; c", "a, a, b"})
+    void static_members_are_different_names(String names) {
+        TestCluster cluster = new TestCluster("a");
+        cluster.settings = cluster.settings.with("policy", "static").with("static.members", names);
+
+        String message = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
+                .getMessage();
+
+        assertTrue(message.contains("'static.members' must list different node names"), message);
+    }
 
     /** Without a log, nobody would learn what is wrong. */
     @Test

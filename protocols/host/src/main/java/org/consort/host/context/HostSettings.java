@@ -5,9 +5,12 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.consort.GroupSettings;
+import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.security.SecuritySettings;
 import org.consort.spi.Settings;
@@ -128,11 +131,7 @@ public record HostSettings(
         prefixes.forEach(prefix -> known.add(prefix + ".*"));
         Settings settings = new Settings("group " + group.name(), own).allow(known);
         View.Policy policy = settings.choice("policy", View.Policy.MAJORITY);
-        List<String> members = list(settings.text("static.members", ""));
-        if ((policy == View.Policy.STATIC) == members.isEmpty()) {
-            throw new IllegalArgumentException("group " + group.name()
-                    + ": set 'static.members' to the names of the members if and only if 'policy' is 'static'");
-        }
+        List<String> members = staticMembers(settings, group, policy);
         Found found = settings.choice("found", Found.AUTO);
         return new HostSettings(
                 timing(settings),
@@ -144,6 +143,46 @@ public record HostSettings(
                 list(settings.text("abstractions", "")),
                 settings.flag("direct.inline", false),
                 SecuritySettings.of(settings));
+    }
+
+    /** A group keeps these names for its whole life, so a mistake must be caught before the group is founded. */
+    private static List<String> staticMembers(Settings settings, GroupSettings group, View.Policy policy) {
+        List<String> names = list(settings.text("static.members", ""));
+        if ((policy == View.Policy.STATIC) == names.isEmpty()) {
+            throw new IllegalArgumentException("group " + group.name()
+                    + ": set 'static.members' to the names of the members if and only if 'policy' is 'static'");
+        }
+        String prefix =
+                "group " + group.name() + ": 'static.members' must list different node names, separated by commas: ";
+        for (String name : names) {
+            try {
+                var unused = new MemberId(name, 0);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(prefix + e.getMessage(), e);
+            }
+            if (names.indexOf(name) != names.lastIndexOf(name)) {
+                throw new IllegalArgumentException(prefix + "'" + name + "' is listed twice");
+            }
+        }
+        return names;
+    }
+
+    /**
+     * A warning if this node is configured with a policy that the group does not have; otherwise empty. A node with the default policy accepts any.
+     */
+    public String policyWarning(View view) {
+        if (policy == View.Policy.MAJORITY
+                || policy == view.policy() && Set.copyOf(staticMembers).equals(Set.copyOf(view.quorumOf()))) {
+            return "";
+        }
+        return "this node is configured with " + describe(policy, staticMembers) + ", but the group was founded with "
+                + describe(view.policy(), view.quorumOf())
+                + ", and that can't be changed. Configure this node like the group, or see \"Policies\" in docs/configuration.md";
+    }
+
+    private static String describe(View.Policy policy, List<String> names) {
+        return "'policy = " + policy.name().toLowerCase(Locale.ROOT).replace('_', '-') + "'"
+                + (names.isEmpty() ? "" : " and 'static.members = " + String.join(", ", names) + "'");
     }
 
     private static int foundQuorum(Settings settings, GroupSettings group, Found found) {

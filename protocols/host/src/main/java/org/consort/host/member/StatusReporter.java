@@ -15,12 +15,16 @@ import org.consort.host.ordering.OrderingWatchdog;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Derives what users see, the {@link org.consort.host.context.GroupStatus}, from the changes of the membership and from
  * the warnings of the parts. Group's thread.
  */
 final class StatusReporter implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StatusReporter.class);
 
     private final MemberContext context;
     private final GroupState state;
@@ -31,6 +35,7 @@ final class StatusReporter implements MembershipListener {
     private final Sponsor sponsor;
     private final CrashReports crashReports;
     private final RemainingCopies remainingCopies;
+    private String policyWarning = "";
 
     StatusReporter(
             MemberContext context,
@@ -62,6 +67,11 @@ final class StatusReporter implements MembershipListener {
                         state.namedStack(),
                         state.epoch(),
                         state.protocol().statistics());
+        policyWarning = context.settings().policyWarning(view);
+        if (!policyWarning.isEmpty()) {
+            LOG.warn("CONSORT-H117 group={} member={} {}", context.name(), context.self(), policyWarning);
+            context.status().state(Group.State.ACTIVE, policyWarning);
+        }
     }
 
     @Override
@@ -101,7 +111,8 @@ final class StatusReporter implements MembershipListener {
         } else if (!stopped.isEmpty()) {
             context.status().state(Group.State.BLOCKED, firstOf(trouble, stopped));
         } else {
-            String warning = firstOf(trouble, merge.warning(), sponsor.warning(), backpressure.warning());
+            String warning =
+                    firstOf(trouble, merge.warning(), sponsor.warning(), backpressure.warning(), policyWarning);
             context.status().state(Group.State.ACTIVE, warning);
         }
     }
