@@ -25,6 +25,11 @@ record Access(String user, boolean isRoot, List<KeyRange> readable, List<KeyRang
         EtcdError.PERMISSION_DENIED.throwIf(!isRoot);
     }
 
+    /** Checks that the client may read or write some key. */
+    void checkAny() {
+        EtcdError.PERMISSION_DENIED.throwIf(!isRoot && readable.isEmpty() && writable.isEmpty());
+    }
+
     /** Leases are of no use to a client that may write no key, and it could end those of others. */
     void checkWritesAny() {
         EtcdError.PERMISSION_DENIED.throwIf(!isRoot && writable.isEmpty());

@@ -97,7 +97,7 @@ record AuthService(Store store, ThreadPoolExecutor hasher) {
     }
 
     private static String logIn(Users users, PasswordRequest request) {
-        EtcdError.AUTH_FAILED.throwIf(!users.hasPassword(request.getName(), request.getPassword())
+        EtcdError.AUTH_FAILED.throwIf(!users.verifyPassword(request.getName(), request.getPassword())
                 || !users.stored().getEnabled());
         return users.token(request.getName(), Instant.now().plus(Users.TOKEN_LIFETIME));
     }

@@ -3,6 +3,7 @@ package org.consort.etcd;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 abstract class Call {
 
     private final EventLoop loop;
+    private final SocketAddress peer;
     private final Credentials credentials;
     private final boolean requiresLeader;
     private final List<Runnable> endListeners = new ArrayList<>();
@@ -31,8 +33,9 @@ abstract class Call {
         default void onHalfClose() {}
     }
 
-    Call(EventLoop loop, Credentials credentials, boolean requiresLeader) {
+    Call(EventLoop loop, SocketAddress peer, Credentials credentials, boolean requiresLeader) {
         this.loop = loop;
+        this.peer = peer;
         this.credentials = credentials;
         this.requiresLeader = requiresLeader;
     }
@@ -49,6 +52,11 @@ abstract class Call {
 
     final EventLoop loop() {
         return loop;
+    }
+
+    /** The client's end of the connection. */
+    final SocketAddress peer() {
+        return peer;
     }
 
     final Credentials credentials() {

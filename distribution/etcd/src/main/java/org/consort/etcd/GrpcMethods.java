@@ -1,8 +1,10 @@
 package org.consort.etcd;
 
 import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.grpc.Grpc;
 import io.grpc.HandlerRegistry;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
@@ -12,8 +14,10 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.netty.channel.EventLoop;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,11 +54,14 @@ final class GrpcMethods extends HandlerRegistry {
         return byName.get(name);
     }
 
-    private <Q extends Message> ServerMethodDefinition<Q, Message> define(Route<Q> route) {
+    @SuppressWarnings("unchecked") // A message's parser parses its own type.
+    private <Q extends Message> ServerMethodDefinition<byte[], Message> define(Route<Q> route) {
+        // On the heap, unknown fields can take a hundred times their size.
+        Parser<Q> parser =
+                DiscardUnknownFieldsParser.wrap((Parser<Q>) route.prototype().getParserForType());
         // A server only writes responses, so their marshaller needs no particular prototype.
-        MethodDescriptor<Q, Message> method = MethodDescriptor.newBuilder(
-                        new RequestMarshaller<>(route.prototype()),
-                        ProtoLiteUtils.<Message>marshaller(EmptyResponse.getDefaultInstance()))
+        MethodDescriptor<byte[], Message> method = MethodDescriptor.newBuilder(
+                        new BytesMarshaller(), ProtoLiteUtils.<Message>marshaller(EmptyResponse.getDefaultInstance()))
                 .setFullMethodName(route.name())
                 .setType(
                         route.streams()
@@ -66,60 +73,77 @@ final class GrpcMethods extends HandlerRegistry {
                     Objects.requireNonNullElse(headers.get(TOKEN), Objects.toString(headers.get(AUTHORIZATION), ""));
             String commonName = port.commonName(call.getAttributes());
             Credentials credentials = new Credentials(token, commonName, Instant.now());
-            return new GrpcCall<>(call, loop, credentials, "true".equals(headers.get(HAS_LEADER))).start(routes, route);
+            return new GrpcCall<>(call, parser, loop, credentials, "true".equals(headers.get(HAS_LEADER)))
+                    .start(routes, route);
         });
     }
 
-    /** Discards unknown fields. On the heap, they can take a hundred times their size. */
-    private static final class RequestMarshaller<Q extends Message> implements MethodDescriptor.Marshaller<Q> {
-
-        private final Parser<Q> parser;
-
-        @SuppressWarnings("unchecked") // A message's parser parses its own type.
-        RequestMarshaller(Q prototype) {
-            parser = DiscardUnknownFieldsParser.wrap((Parser<Q>) prototype.getParserForType());
-        }
+    /** Leaves the parsing to the call, which knows whether its client may send that much. */
+    private static final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
 
         @Override
-        public Q parse(InputStream in) {
+        public byte[] parse(InputStream in) {
             try {
-                return parser.parseFrom(in instanceof KnownLength ? in.readNBytes(in.available()) : in.readAllBytes());
+                return in instanceof KnownLength ? in.readNBytes(in.available()) : in.readAllBytes();
             } catch (IOException e) {
-                throw Status.INTERNAL
-                        .withDescription("invalid protobuf message")
-                        .withCause(e)
-                        .asRuntimeException();
+                throw new UncheckedIOException(e);
             }
         }
 
         @Override
-        public InputStream stream(Q request) {
-            return request.toByteString().newInput();
+        public InputStream stream(byte[] request) {
+            return new ByteArrayInputStream(request);
         }
     }
 
     private static final class GrpcCall<Q extends Message> extends Call {
 
-        private final ServerCall<Q, Message> call;
-        private Handler<Q> handler = request -> {};
+        private final ServerCall<byte[], Message> call;
+        private final Parser<Q> parser;
+
+        /** Null only if the call was refused. */
+        private @Nullable AdmittedCall<Q> admitted;
+
         private boolean hasRequest;
         private boolean hasHeaders;
 
-        GrpcCall(ServerCall<Q, Message> call, EventLoop loop, Credentials credentials, boolean requiresLeader) {
-            super(loop, credentials, requiresLeader);
+        GrpcCall(
+                ServerCall<byte[], Message> call,
+                Parser<Q> parser,
+                EventLoop loop,
+                Credentials credentials,
+                boolean requiresLeader) {
+            super(
+                    loop,
+                    Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
+                    credentials,
+                    requiresLeader);
             this.call = call;
+            this.parser = parser;
         }
 
-        ServerCall.Listener<Q> start(Routes routes, Route<Q> route) {
+        ServerCall.Listener<byte[]> start(Routes routes, Route<Q> route) {
             if (route.streams()) {
                 call.setOnReadyThreshold(SEND_BUFFER_BYTES);
             }
             run(() -> {
-                handler = routes.start(route, this);
+                admitted = routes.start(route, this);
                 // This may deliver a request at once, so it must wait until gRPC has the listener.
                 loop().execute(() -> run(this::requestOne));
             });
             return new Listener(route.streams());
+        }
+
+        private AdmittedCall<Q> admitted() {
+            return Objects.requireNonNull(admitted);
+        }
+
+        private Q parse(byte[] request) {
+            try {
+                return parser.parseFrom(request);
+            } catch (InvalidProtocolBufferException e) {
+                throw EtcdError.own(Status.INTERNAL, "the request is not a valid protobuf message");
+            }
         }
 
         @Override
@@ -146,7 +170,7 @@ final class GrpcMethods extends HandlerRegistry {
             return call.isReady();
         }
 
-        private final class Listener extends ServerCall.Listener<Q> {
+        private final class Listener extends ServerCall.Listener<byte[]> {
 
             private final boolean streams;
 
@@ -155,9 +179,9 @@ final class GrpcMethods extends HandlerRegistry {
             }
 
             @Override
-            public void onMessage(Q request) {
+            public void onMessage(byte[] request) {
                 hasRequest = true;
-                run(() -> handler.onRequest(request));
+                run(() -> admitted().parse(request.length, () -> admitted().onRequest(parse(request))));
             }
 
             @Override
@@ -165,7 +189,7 @@ final class GrpcMethods extends HandlerRegistry {
                 if (!hasRequest && !streams) {
                     close(Status.INVALID_ARGUMENT.withDescription("consort: the call has no request"));
                 }
-                run(handler::onHalfClose);
+                run(() -> admitted().onHalfClose());
             }
 
             @Override

@@ -46,17 +46,19 @@ final class JsonCall extends Call {
     private boolean hasResponded;
 
     JsonCall(Channel channel, Credentials credentials, boolean requiresLeader) {
-        super(channel.eventLoop(), credentials, requiresLeader);
+        super(channel.eventLoop(), channel.remoteAddress(), credentials, requiresLeader);
         this.channel = channel;
     }
 
     <Q extends Message> void start(Routes routes, Route<Q> route, String body) {
-        List<Q> requests = parse(route.prototype(), body.isBlank() ? "{}" : body, route.streams() ? MOST_REQUESTS : 1);
-        streams = route.streams();
-        Handler<Q> handler = routes.start(route, this);
-        requests.forEach(request -> input.add(() -> handler.onRequest(request)));
-        input.add(handler::onHalfClose);
-        requestOne();
+        AdmittedCall<Q> admitted = routes.start(route, this);
+        admitted.parse(body.length(), () -> {
+            parse(route.prototype(), body.isBlank() ? "{}" : body, route.streams() ? MOST_REQUESTS : 1)
+                    .forEach(request -> input.add(() -> admitted.onRequest(request)));
+            streams = route.streams();
+            input.add(admitted::onHalfClose);
+            requestOne();
+        });
     }
 
     @SuppressWarnings("unchecked") // A message's builder builds its own type.

@@ -33,8 +33,6 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves gRPC and JSON on one port. It takes each new connection from gRPC's server socket, ends TLS, and looks at the first bytes. Only
@@ -42,13 +40,10 @@ import org.slf4j.LoggerFactory;
  */
 final class PortSharing extends ChannelInboundHandlerAdapter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PortSharing.class);
-
     /** "PRI ", with which no request of HTTP/1.1 begins. */
     private static final int PREFACE = 0x50524920;
 
     private static final long FIRST_BYTES_SECONDS = 10;
-    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Optional<SslContext> tls;
     private final int limit;
@@ -56,7 +51,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     private final Consumer<Channel> json;
     private final Map<List<SocketAddress>, String> commonNames = new HashMap<>();
     private final Set<Channel> connections = new HashSet<>();
-    private long nextWarningNanos = System.nanoTime();
+    private final ThrottledWarnings warnings = new ThrottledWarnings();
 
     /** @param json adds the handlers for HTTP/1.1 to a connection */
     PortSharing(Optional<SslContext> tls, EtcdSettings.Limits limits, Consumer<Channel> json) {
@@ -113,10 +108,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     }
 
     private void warn(String text) {
-        if (System.nanoTime() - nextWarningNanos >= 0) {
-            nextWarningNanos = System.nanoTime() + WARNING_NANOS;
-            LOG.warn("etcd front end: {}", text);
-        }
+        warnings.warn("{}", text);
     }
 
     private void rememberCertificate(Channel channel) throws InvalidNameException, SSLPeerUnverifiedException {

@@ -4,15 +4,14 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.etcd.proto.AcquireRequest;
 import org.consort.etcd.proto.AlarmRequest;
@@ -55,7 +54,6 @@ final class Routes {
 
     private final Store store;
     private final List<Route<?>> all = new ArrayList<>();
-    private final Set<Call> calls = new HashSet<>();
     private final CallLimit limit;
     private final CallLimit anonymousLimit;
     private int checksWithoutLeader;
@@ -66,8 +64,12 @@ final class Routes {
     Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
         this.store = store;
         long bytes = settings.limits().bufferBytes();
-        this.limit = new CallLimit(MOST_CALLS, bytes, client -> EtcdError.TOO_MANY_REQUESTS);
-        this.anonymousLimit = new CallLimit(MOST_CALLS / ANONYMOUS_FRACTION, bytes / ANONYMOUS_FRACTION, this::refusal);
+        this.limit = new CallLimit("the clients", MOST_CALLS, bytes, client -> EtcdError.TOO_MANY_REQUESTS);
+        this.anonymousLimit = new CallLimit(
+                "clients without permissions",
+                MOST_CALLS / ANONYMOUS_FRACTION,
+                bytes / ANONYMOUS_FRACTION,
+                this::refusal);
         addKv(new KvService(store, settings.limits().operations(), threads.readers()));
         AtomicInteger watches = new AtomicInteger();
         add(
@@ -89,30 +91,20 @@ final class Routes {
     }
 
     /** Begins a call. Throws etcd's error if the call is refused. */
-    <Q extends Message> Call.Handler<Q> start(Route<Q> route, Call call) {
+    <Q extends Message> AdmittedCall<Q> start(Route<Q> route, Call call) {
         EtcdError.STOPPED.throwIf(store.hasLeft());
         EtcdError.NO_LEADER.throwIf(call.requiresLeader() && hasNoLeader());
-        CallLimit.Entry entry = (store.lacksPermissions(call.credentials()) ? anonymousLimit : limit).admit(call);
-        calls.add(call);
+        boolean lacksPermissions = store.lacksPermissions(call.credentials());
+        if (lacksPermissions) {
+            // Otherwise anyone could keep all others from logging in.
+            anonymousLimit.makeRoomFor(call);
+        }
+        CallLimit.Entry entry = (lacksPermissions ? anonymousLimit : limit).admit(call);
         ScheduledFuture<?> timer = call.loop()
                 .schedule(() -> call.run(() -> checkLongCall(route, call)), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        call.whenEnded(() -> {
-            timer.cancel(false);
-            calls.remove(call);
-        });
-        Call.Handler<Q> handler = route.handlers().apply(call);
-        return new Call.Handler<>() {
-            @Override
-            public void onRequest(Q request) {
-                entry.hold(request);
-                handler.onRequest(request);
-            }
-
-            @Override
-            public void onHalfClose() {
-                handler.onHalfClose();
-            }
-        };
+        call.whenEnded(() -> timer.cancel(false));
+        return new AdmittedCall<>(
+                call, store, lacksPermissions, entry, route.handlers().apply(call));
     }
 
     /** A client logs in again only if it is told that its token is invalid. */
@@ -133,13 +125,14 @@ final class Routes {
     void checkLeader() {
         checksWithoutLeader = hasLeader() ? 0 : checksWithoutLeader + 1;
         if (store.hasLeft()) {
-            List.copyOf(calls).forEach(call -> call.close(EtcdError.STOPPED.status()));
+            calls().forEach(call -> call.close(EtcdError.STOPPED.status()));
         } else if (hasNoLeader()) {
-            calls.stream()
-                    .filter(Call::requiresLeader)
-                    .toList()
-                    .forEach(call -> call.close(EtcdError.NO_LEADER.status()));
+            calls().filter(Call::requiresLeader).forEach(call -> call.close(EtcdError.NO_LEADER.status()));
         }
+    }
+
+    private Stream<Call> calls() {
+        return Stream.concat(limit.calls().stream(), anonymousLimit.calls().stream());
     }
 
     private boolean hasNoLeader() {
@@ -203,7 +196,8 @@ final class Routes {
                 "etcdserverpb.Cluster/MemberUpdate cluster/member/update",
                 "change the address in the node's configuration");
         unsupported(
-                "etcdserverpb.Cluster/MemberPromote cluster/member/promote", "a node votes as soon as it has joined");
+                "etcdserverpb.Cluster/MemberPromote cluster/member/promote",
+                "a node gets its vote automatically after it has joined");
         unary("etcdserverpb.Maintenance/Status maintenance/status", EMPTY, (client, request) -> cluster.status());
         unary(
                 "etcdserverpb.Maintenance/Alarm maintenance/alarm",

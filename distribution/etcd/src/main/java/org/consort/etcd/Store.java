@@ -208,10 +208,8 @@ final class Store {
             return false;
         }
         try {
-            Access access = localUsers().access(credentials);
-            return !access.isRoot()
-                    && access.readable().isEmpty()
-                    && access.writable().isEmpty();
+            localUsers().access(credentials).checkAny();
+            return false;
         } catch (StatusRuntimeException refused) {
             return true;
         }

@@ -101,7 +101,7 @@ final class Users {
      * Checks a password. A repeated login is quick, because etcdctl logs in for every command. A wrong password always takes the full time. Only the thread
      * for passwords may call this, so that it limits the rate of guesses.
      */
-    boolean hasPassword(String name, String password) {
+    boolean verifyPassword(String name, String password) {
         StoredAuth.User user = stored.getUsersOrDefault(name, Passwords.userWithoutPassword());
         byte[] digest = Passwords.quickDigest(password, user);
         boolean matches = MessageDigest.isEqual(digest, verified.get(name)) || Passwords.matches(password, user);

@@ -39,6 +39,7 @@ import org.consort.etcd.proto.LockResponse;
 import org.consort.etcd.proto.NameRequest;
 import org.consort.etcd.proto.PasswordRequest;
 import org.consort.etcd.proto.Permission;
+import org.consort.etcd.proto.PutRequest;
 import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.RequestOp;
 import org.consort.etcd.proto.RoleRequest;
@@ -51,6 +52,7 @@ import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Client a is root. Client b is the user "u", who may read [a, e) and write [a, c). */
@@ -192,17 +194,57 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void clients_without_a_login_cannot_crowd_out_the_others() throws IOException {
+    void clients_without_a_login_cannot_take_the_memory_of_the_others() throws IOException {
         EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "8"));
-        WatchRequest.Builder large = WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("x".repeat(400_000))));
+        int share = (8 << 20) / 16;
+        WatchRequest.Builder watch = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("x".repeat(8_000))));
         try (TestClient anonymous = new TestClient(server);
                 TestClient known = new TestClient(server).with("token", token)) {
-            assertTrue(anonymous.watchStream().send(large).next().getCanceled());
-            assertFails(EtcdError.TOO_MANY_REQUESTS, anonymous.watchStream().send(large)::next);
+            for (int i = 0; i < share / watch.build().getSerializedSize(); i++) {
+                assertTrue(anonymous.watchStream().send(watch).next().getCanceled());
+            }
+            assertFails(EtcdError.TOO_MANY_REQUESTS, anonymous.watchStream().send(watch)::next);
 
             known.put("b", "x".repeat(1_000_000));
         }
+    }
+
+    /** A user without roles may keep a stream open for any length of time. */
+    @Test
+    void idle_calls_without_permissions_cannot_block_a_login() throws IOException {
+        auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
+        EtcdServer server = start(consort.group("a"), Map.of());
+        try (TestClient hostile = new TestClient(server).with("token", logIn(a, "idle", "secret"));
+                TestClient other = new TestClient(server)) {
+            // Calls that wait for the connection may begin in any order.
+            assertFails(EtcdError.PERMISSION_DENIED, () -> hostile.put("b", "v"));
+            var idle = Stream.generate(hostile::watchStream)
+                    .limit(Routes.MOST_CALLS / 16)
+                    .toList();
+            assertFails(EtcdError.TOO_MANY_REQUESTS, hostile.watchStream()::next);
+
+            other.with("token", logIn(other, "u", "secret")).put("b", "v");
+
+            assertFails(EtcdError.TIMEOUT, idle.get(0)::next);
+        }
+    }
+
+    /** These bytes are no transaction, so only a server that parses them reports that. */
+    @Test
+    void a_large_request_without_permissions_is_not_parsed() {
+        auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
+        PutRequest.Builder invalid = putOf("k", "\7".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES));
+        TestClient client = clients.get(2);
+        Executable send = () -> client.call("etcdserverpb.KV/Txn", invalid);
+
+        assertFails(EtcdError.USER_EMPTY, send);
+        client.with("token", logIn(a, "idle", "secret"));
+        assertFails(EtcdError.PERMISSION_DENIED, send);
+        client.with("token", token);
+        assertEquals(
+                Status.Code.INTERNAL,
+                assertThrows(StatusRuntimeException.class, send).getStatus().getCode());
     }
 
     @Test

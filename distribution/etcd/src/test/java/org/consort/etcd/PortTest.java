@@ -32,7 +32,6 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.etcd.proto.Compare;
 import org.consort.etcd.proto.EmptyRequest;
-import org.consort.etcd.proto.PutRequest;
 import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.RangeResponse;
 import org.consort.etcd.proto.RequestOp;
@@ -191,17 +190,31 @@ class PortTest extends ThreeServers {
     }
 
     @Test
+    void a_small_transaction_passes_when_the_memory_for_requests_is_full() throws IOException {
+        try (TestClient client = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "4")))) {
+            // Each stream holds its last request, and the four of them leave 100 bytes.
+            WatchRequest.Builder large = WatchRequest.newBuilder()
+                    .setCreateRequest(
+                            WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(new byte[(1 << 20) - 33])));
+            for (int i = 0; i < 4; i++) {
+                client.watchStream().send(large).next();
+            }
+            TestClient.assertFails(EtcdError.TOO_MANY_REQUESTS, () -> client.put("k", "x".repeat(300)));
+
+            assertTrue(client.txn(TxnRequest.newBuilder()
+                            .addSuccess(RequestOp.newBuilder().setRequestPut(TestClient.putOf("k", "v"))))
+                    .getSucceeded());
+        }
+    }
+
+    @Test
     void malformed_requests_do_not_flood_the_log() {
         List<String> lines = new CopyOnWriteArrayList<>();
         GrpcLog log = GrpcLog.redirect(lines::add);
         try {
             for (int i = 0; i < 20; i++) {
-                // The name of a user is text, but these bytes are not UTF-8.
-                assertThrows(
-                        StatusRuntimeException.class,
-                        () -> a.call(
-                                "etcdserverpb.Auth/UserGet",
-                                PutRequest.newBuilder().setKey(ByteString.fromHex("ff"))));
+                // gRPC itself refuses a message of this size.
+                assertThrows(StatusRuntimeException.class, () -> a.put("k", "x".repeat(3 << 20)));
             }
         } finally {
             log.close();
