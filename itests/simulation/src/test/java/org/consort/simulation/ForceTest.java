@@ -307,7 +307,15 @@ class ForceTest {
      */
     @Test
     void an_undecided_view_is_installed_on_the_forced_line() {
-        QuorumRuns.FORCED_DURABLE.pass(1_841_674_565_315_590L);
+        long seed = 1_841_674_565_315_590L;
+        SimResult result = QuorumRuns.FORCED_DURABLE.run(seed);
+        result.orThrow(QuorumRuns.FORCED_DURABLE.replayCommand(seed));
+
+        View first = forced(result).stream()
+                .filter(view -> View.forces(view.line()) == 2)
+                .findFirst()
+                .orElseThrow();
+        assertEquals(2, first.size(), "the second forced line does not begin with the undecided view: " + first);
     }
 
     /** A side that gave way found its log again, and continued alone with it forever. */

@@ -43,8 +43,11 @@ public final class RemainingCopiesContinue implements Property {
                 View next = installed.view();
                 View last = views.remove(event.at());
                 if (last != null && last.line() != next.line() && lines.add(next.line())) {
-                    View first = viewAlone(events.subList(i, events.size())).orElse(next);
-                    Optional<String> wrong = wrong(last, first, views, ended, delivered >= first.index());
+                    View first = viewAlone(events.subList(i, events.size()), next.line())
+                            .orElse(next);
+                    boolean isLost = delivered >= first.index();
+                    Optional<String> wrong =
+                            ahead(last, first, views, ended).or(() -> wrong(last, views, ended, isLost));
                     if (wrong.isPresent()) {
                         return Optional.of(next + " follows " + last + ", but " + wrong.get());
                     }
@@ -59,20 +62,22 @@ public final class RemainingCopiesContinue implements Property {
      * The view in which a member continues alone. The member first installs the views that it held undelivered. It
      * does that in the same step, so no event of another process comes in between.
      */
-    private static Optional<View> viewAlone(List<Event> step) {
+    private static Optional<View> viewAlone(List<Event> step, long line) {
         return step.stream()
                 .takeWhile(event -> event.at().equals(step.get(0).at()))
                 .flatMap(event -> event instanceof Event.Installed i ? Stream.of(i.view()) : Stream.empty())
-                .filter(view -> view.size() == 1)
+                .filter(view -> view.line() == line && view.size() == 1)
                 .findFirst();
     }
 
-    private static Optional<String> wrong(
-            View last, View first, Map<MemberId, View> others, Set<MemberId> ended, boolean isLost) {
-        Optional<MemberId> ahead = others.entrySet().stream()
+    private static Optional<String> ahead(View last, View first, Map<MemberId, View> others, Set<MemberId> ended) {
+        return others.entrySet().stream()
                 .filter(each -> !ended.contains(each.getKey()) && isAhead(each.getValue(), last, first))
-                .map(Map.Entry::getKey)
+                .map(each -> each.getKey() + " is alive and in a later view")
                 .findFirst();
+    }
+
+    private static Optional<String> wrong(View last, Map<MemberId, View> others, Set<MemberId> ended, boolean isLost) {
         View latest = others.values().stream()
                 .filter(view -> view.line() == last.line())
                 .max(Comparator.comparingLong(View::number))
@@ -80,9 +85,6 @@ public final class RemainingCopiesContinue implements Property {
         long alive = latest.members().stream()
                 .filter(member -> !ended.contains(member.id()))
                 .count();
-        if (ahead.isPresent()) {
-            return Optional.of(ahead.get() + " is alive and in a later view");
-        }
         if (alive == latest.size()) {
             return Optional.of("all members of " + latest + " are alive");
         }
