@@ -1,8 +1,11 @@
 package org.consort.etcd;
 
 import com.google.protobuf.Message;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.consort.Group;
 import org.consort.etcd.proto.TxnRequest;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the requests of one call against the limits, and passes them to the call's handler. Event loop. */
 final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
@@ -12,18 +15,22 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
 
     private final Call call;
     private final Store store;
-    private final boolean lacksPermissions;
     private final CallLimit.Entry entry;
+    private final Route<Q> route;
     private final Call.Handler<Q> handler;
-    private boolean isAuthorizing;
+
+    /** Has the request that waits for the check of its permissions. The check may outlast the call, but the request must not. */
+    private @Nullable Runnable deferred;
+
     private boolean isHalfClosed;
 
-    AdmittedCall(Call call, Store store, boolean lacksPermissions, CallLimit.Entry entry, Call.Handler<Q> handler) {
+    AdmittedCall(Call call, Store store, CallLimit.Entry entry, Route<Q> route) {
         this.call = call;
         this.store = store;
-        this.lacksPermissions = lacksPermissions;
         this.entry = entry;
-        this.handler = handler;
+        this.route = route;
+        this.handler = route.handlers().apply(call);
+        call.whenEnded(() -> deferred = null);
     }
 
     /**
@@ -31,19 +38,37 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
      * instead if the client has no permissions. This member's replica may lag, so that takes a linearizable read.
      */
     void parse(int bytes, Runnable parser) {
-        if (!lacksPermissions || bytes <= ANONYMOUS_REQUEST_BYTES) {
+        // The limit counts one request of each call, but a stream of renewals accepts many at a time.
+        EtcdError.TOO_MANY_REQUESTS.throwIf(deferred != null);
+        if (isCheap(bytes) || hasPermissions()) {
             parser.run();
             return;
         }
         entry.hold(bytes, 0);
-        isAuthorizing = true;
-        call.await(store.authorize(call.credentials(), Access::checkAny), users -> {
-            isAuthorizing = false;
-            parser.run();
-            if (isHalfClosed) {
-                call.run(handler::onHalfClose);
-            }
+        deferred = parser;
+        call.await(store.currentUsers(), users -> {
+            users.access(call.credentials()).checkAny();
+            parseDeferred();
         });
+    }
+
+    /** Even a small transaction may have thousands of operations. */
+    private boolean isCheap(int bytes) {
+        return bytes <= ANONYMOUS_REQUEST_BYTES && !(route.prototype() instanceof TxnRequest);
+    }
+
+    /** The replica of a node that is joining may lack the users. */
+    private boolean hasPermissions() {
+        return store.group().state() != Group.State.JOINING && !store.lacksPermissions(call.credentials());
+    }
+
+    private void parseDeferred() {
+        Runnable parser = Objects.requireNonNull(deferred);
+        deferred = null;
+        parser.run();
+        if (isHalfClosed) {
+            call.run(handler::onHalfClose);
+        }
     }
 
     @Override
@@ -55,7 +80,7 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
     @Override
     public void onHalfClose() {
         isHalfClosed = true;
-        if (!isAuthorizing) {
+        if (deferred == null) {
             handler.onHalfClose();
         }
     }

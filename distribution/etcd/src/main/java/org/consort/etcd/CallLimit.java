@@ -48,7 +48,7 @@ final class CallLimit {
         return callsByPeer.values().stream().flatMap(Set::stream).toList();
     }
 
-    /** If there are too many calls, ends the oldest one of the busiest connection, provided that it has more than this call's would. */
+    /** If the limit is reached, ends the oldest call of the busiest connection. That connection must have at least two calls more than the new call's. */
     void makeRoomFor(Call call) {
         if (calls >= callsLimit) {
             Set<Call> busiest = reportBusiest();

@@ -4,6 +4,7 @@ import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -58,6 +59,9 @@ public final class EtcdServer implements AutoCloseable {
                 .channelFactory(port::newServerChannel)
                 .bossEventLoopGroup(threads.loops())
                 .workerEventLoopGroup(threads.loops())
+                // PortSharing sets this option. Setting it again logs a stack trace for each client that is gone by
+                // then.
+                .withChildOption(ChannelOption.SO_KEEPALIVE, null)
                 .directExecutor()
                 .fallbackHandlerRegistry(new GrpcMethods(routes, threads.loop(), port))
                 .maxInboundMessageSize(MESSAGE_BYTES)

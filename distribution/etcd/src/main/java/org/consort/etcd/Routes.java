@@ -103,8 +103,7 @@ final class Routes {
         ScheduledFuture<?> timer = call.loop()
                 .schedule(() -> call.run(() -> checkLongCall(route, call)), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         call.whenEnded(() -> timer.cancel(false));
-        return new AdmittedCall<>(
-                call, store, lacksPermissions, entry, route.handlers().apply(call));
+        return new AdmittedCall<>(call, store, entry, route);
     }
 
     /** A client logs in again only if it is told that its token is invalid. */

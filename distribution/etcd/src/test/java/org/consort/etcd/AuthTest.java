@@ -13,6 +13,10 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -47,6 +51,7 @@ import org.consort.etcd.proto.TxnRequest;
 import org.consort.etcd.proto.UserAddOptions;
 import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
+import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
@@ -232,9 +237,9 @@ class AuthTest extends ThreeServers {
 
     /** These bytes are no transaction, so only a server that parses them reports that. */
     @Test
-    void a_large_request_without_permissions_is_not_parsed() {
+    void a_transaction_without_permissions_is_not_parsed() {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
-        PutRequest.Builder invalid = putOf("k", "\7".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES));
+        PutRequest.Builder invalid = putOf("k", "\7");
         TestClient client = clients.get(2);
         Executable send = () -> client.call("etcdserverpb.KV/Txn", invalid);
 
@@ -245,6 +250,53 @@ class AuthTest extends ThreeServers {
         assertEquals(
                 Status.Code.INTERNAL,
                 assertThrows(StatusRuntimeException.class, send).getStatus().getCode());
+    }
+
+    @Test
+    void a_large_json_body_without_permissions_is_not_parsed() throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create(start(consort.group("a"), Map.of()).url() + "/v3/kv/put"))
+                .POST(HttpRequest.BodyPublishers.ofString("}".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES + 1)))
+                .build();
+
+        String body = HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
+
+        assertTrue(body.contains("user name is empty"), body);
+    }
+
+    @Test
+    void a_large_request_passes_at_a_node_that_has_yet_to_learn_its_permission() {
+        auth("UserRevokeRole", UserRevokeRoleRequest.newBuilder().setName("u").setRole("u"));
+        TestClient client = clients.get(2).with("token", token);
+        assertFails(EtcdError.PERMISSION_DENIED, () -> client.range(rangeOf("b", "")));
+        consort.pause("c");
+        auth("UserGrantRole", UserGrantRoleRequest.newBuilder().setUser("u").setRole("u"));
+
+        var put = client.open("etcdserverpb.KV/Put", PutResponse.getDefaultInstance())
+                .send(putOf("b", "x".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES)))
+                .halfClose();
+        // The node has read the put when it answers a later call on the same connection.
+        client.call("etcdserverpb.Cluster/MemberList", EmptyRequest.newBuilder());
+        consort.resume("c");
+
+        put.next();
+        assertEquals(List.of("b"), a.keys(rangeOf("b", "")));
+    }
+
+    /** The node can't check the first request, because it has no quorum. */
+    @Test
+    void a_stream_without_permissions_cannot_pile_up_large_requests() {
+        PutRequest.Builder large = putOf("k", "x".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES));
+        consort.pause("a");
+        consort.pause("b");
+
+        var stream = clients.get(2).open("etcdserverpb.Lease/LeaseKeepAlive", PutResponse.getDefaultInstance());
+
+        assertFails(EtcdError.TOO_MANY_REQUESTS, stream.send(large).send(large)::next);
+        consort.resume("a");
+        consort.resume("b");
     }
 
     @Test

@@ -13,7 +13,9 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -208,7 +210,35 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void malformed_requests_do_not_flood_the_log() {
+    void connections_that_are_reset_at_once_do_not_flood_the_log() throws IOException {
+        EtcdServer server = start(consort.group("a"), Map.of());
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        PrintStream standardError = System.err;
+        System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
+        try (TestClient client = new TestClient(server)) {
+            for (int i = 0; i < 200; i++) {
+                try (Socket socket = new Socket("127.0.0.1", server.port())) {
+                    socket.setSoLinger(true, 0);
+                    socket.getOutputStream()
+                            .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                }
+            }
+            client.put("k", "v");
+        } finally {
+            System.setErr(standardError);
+        }
+
+        String log = logged.toString(StandardCharsets.UTF_8);
+        assertEquals(
+                List.of(),
+                log.lines()
+                        .filter(line -> line.contains("WARN io.netty"))
+                        .limit(3)
+                        .toList());
+    }
+
+    @Test
+    void oversized_requests_do_not_flood_the_log() {
         List<String> lines = new CopyOnWriteArrayList<>();
         GrpcLog log = GrpcLog.redirect(lines::add);
         try {
