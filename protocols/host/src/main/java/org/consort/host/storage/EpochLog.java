@@ -46,6 +46,7 @@ public final class EpochLog {
     private long bytes;
     private long waitingBytes;
     private long retryNanos = Long.MAX_VALUE;
+    private boolean isWriting;
     private boolean begun;
     /** Files were lost while records of this generation were written; -1 if none ever were. */
     private long lostGeneration = -1;
@@ -155,10 +156,10 @@ public final class EpochLog {
     }
 
     public void tick(long nowNanos) {
-        if (!error.isEmpty() && retryNanos == Long.MAX_VALUE) {
+        // An attempt may take longer than the interval. If two succeeded, the second would count for the next batch.
+        if (!error.isEmpty() && !isWriting && retryNanos == Long.MAX_VALUE) {
             retryNanos = nowNanos + RETRY_NANOS;
         } else if (nowNanos >= retryNanos && underWay >= 0) {
-            retryNanos = Long.MAX_VALUE;
             write(waiting.element());
         }
         if (begun && underWay < 0 && nowNanos >= nextCheckNanos) {
@@ -203,6 +204,8 @@ public final class EpochLog {
 
     private void write(RecordBatch batch) {
         boolean isNew = !begun;
+        isWriting = true;
+        retryNanos = Long.MAX_VALUE;
         executor.execute(() -> {
             try {
                 if (isNew) {
@@ -211,12 +214,19 @@ public final class EpochLog {
                 writer.write(batch);
                 long of = writer.epochLog();
                 owner.onGroupThread(() -> written(batch, of));
-            } catch (FileLostException e) {
-                owner.onGroupThread(() -> lost(e));
             } catch (IOException | RuntimeException e) {
-                owner.onGroupThread(() -> failed(String.valueOf(e.getMessage())));
+                owner.onGroupThread(() -> notWritten(e));
             }
         });
+    }
+
+    private void notWritten(Exception e) {
+        isWriting = false;
+        if (e instanceof FileLostException cause) {
+            lost(cause);
+        } else {
+            failed(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Nothing counts until there is another snapshot. */
@@ -230,6 +240,7 @@ public final class EpochLog {
         if (closed) {
             return;
         }
+        isWriting = false;
         number = of;
         waiting.remove(batch);
         waitingBytes -= batch.length();
@@ -237,7 +248,6 @@ public final class EpochLog {
         underWay = -1;
         if (!error.isEmpty()) {
             error = "";
-            retryNanos = Long.MAX_VALUE;
             owner.diskFails(this, "");
         }
         tell();

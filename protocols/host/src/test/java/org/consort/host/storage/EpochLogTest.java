@@ -1,0 +1,148 @@
+package org.consort.host.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.consort.host.runtime.Environment.TaskExecutor;
+import org.consort.host.runtime.JvmDisk;
+import org.consort.spi.Frame;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A log on real files, whose storage thread runs when the test says so. */
+class EpochLogTest implements EpochLog.Owner {
+
+    private final Deque<Runnable> storageTasks = new ArrayDeque<>();
+
+    /** The records in the files at each confirmation. */
+    private final List<List<Long>> confirmed = new ArrayList<>();
+
+    private Path folder;
+    private JvmDisk disk;
+    private EpochLog log;
+
+    @BeforeEach
+    void open(@TempDir Path parent) {
+        folder = parent.resolve("log");
+        disk = new JvmDisk(folder);
+        TaskExecutor executor = new TaskExecutor() {
+            @Override
+            public boolean offer(Runnable task) {
+                return storageTasks.add(task);
+            }
+
+            @Override
+            public void close() {}
+        };
+        log = new EpochLog(1, new EpochLog.LogFolder(disk, executor, 1 << 20, new LogOwner("main", "a")), this);
+        log.begins(1);
+    }
+
+    @AfterEach
+    void close() {
+        log.close();
+        runStorageThread();
+        disk.close();
+    }
+
+    @Test
+    void a_slow_retry_is_not_repeated_and_confirms_only_its_own_batch() throws IOException {
+        Files.createFile(folder);
+        sync(1);
+        runStorageThread();
+        assertNotEquals("", log.error());
+        Files.delete(folder);
+        sync(2);
+
+        for (int second = 0; second < 4; second++) {
+            log.tick(TimeUnit.SECONDS.toNanos(second));
+        }
+        runStorageThread();
+
+        assertEquals(List.of(List.of(1L), List.of(1L, 2L)), confirmed);
+        assertEquals(0, log.waitingBytes() - RecordBatch.HEADER_BYTES);
+    }
+
+    @Test
+    void a_write_is_retried_until_it_succeeds() throws IOException {
+        Files.createFile(folder);
+        sync(1);
+
+        for (int second = 0; second < 10; second++) {
+            if (second == 7) {
+                Files.delete(folder);
+            }
+            log.tick(TimeUnit.SECONDS.toNanos(second));
+            runStorageThread();
+        }
+
+        assertEquals(List.of(List.of(1L)), confirmed);
+        assertEquals("", log.error());
+    }
+
+    @Test
+    void batches_never_share_records() {
+        sync(1, 2, 3);
+        runStorageThread();
+        sync(4);
+        sync(5);
+        log.roll();
+        sync(6);
+        log.roll();
+        sync(7);
+        runStorageThread();
+
+        assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L), confirmed.get(confirmed.size() - 1));
+    }
+
+    private void sync(long... records) {
+        for (long record : records) {
+            log.store(new Frame().putLong(record));
+        }
+        log.sync();
+    }
+
+    private void runStorageThread() {
+        while (!storageTasks.isEmpty()) {
+            storageTasks.remove().run();
+        }
+    }
+
+    @Override
+    public void onGroupThread(Runnable task) {
+        task.run();
+    }
+
+    @Override
+    public void stored(EpochLog epochLog, long token) {
+        List<Long> records = new ArrayList<>();
+        try {
+            for (String name : disk.names()) {
+                if (name.endsWith(".log")) {
+                    SegmentReader segment = SegmentReader.read(
+                            LogFileName.segmentOf(name).orElseThrow(), Files.readAllBytes(folder.resolve(name)));
+                    segment.batches().stream()
+                            .flatMap(batch -> batch.records().stream())
+                            .forEach(record -> records.add(segment.bytes().getLong(record.offset())));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        confirmed.add(records);
+    }
+
+    @Override
+    public void diskFails(EpochLog epochLog, String why) {}
+}
