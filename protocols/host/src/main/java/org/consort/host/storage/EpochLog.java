@@ -18,6 +18,7 @@ public final class EpochLog {
 
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long CHECK_NANOS = 1_000_000_000L;
+    private static final int SPARE_BYTES = 256 << 10;
 
     /** Runs tasks on the group's thread, and is notified when records are stored. */
     public interface Owner {
@@ -37,6 +38,10 @@ public final class EpochLog {
     private final SegmentWriter writer;
     private final Deque<RecordBatch> waiting = new ArrayDeque<>();
     private RecordBatch open;
+
+    /** A batch that is on disk. The next one reuses its buffer. */
+    private @Nullable RecordBatch spare;
+
     private long number;
     private long generation;
     private long asked;
@@ -183,7 +188,8 @@ public final class EpochLog {
     private void seal() {
         waitingBytes += open.length();
         waiting.add(open);
-        open = new RecordBatch(generation);
+        open = spare == null ? new RecordBatch(generation) : spare.recycle(generation);
+        spare = null;
     }
 
     private void go() {
@@ -244,6 +250,7 @@ public final class EpochLog {
         number = of;
         waiting.remove(batch);
         waitingBytes -= batch.length();
+        spare = batch.length() <= SPARE_BYTES ? batch : null;
         stable = underWay;
         underWay = -1;
         if (!error.isEmpty()) {

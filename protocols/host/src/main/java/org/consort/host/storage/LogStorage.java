@@ -251,10 +251,12 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     private Optional<Protocol> machineOf(EpochLog epochLog) {
-        return all.stream()
-                .filter(kept -> kept.epochLog() == epochLog)
-                .map(Kept::machine)
-                .findFirst();
+        for (Kept kept : all) {
+            if (kept.epochLog() == epochLog) {
+                return Optional.of(kept.machine());
+            }
+        }
+        return Optional.empty();
     }
 
     /** What a working member reports about its disk; empty if nothing is wrong. */

@@ -26,13 +26,22 @@ public final class RecordBatch {
     private static final int NUMBER_AT = 8;
 
     private final long generation;
-    private ByteBuffer bytes = ByteBuffer.allocate(INITIAL_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private ByteBuffer bytes;
     private int records;
 
     /** An empty batch of a generation. */
     public RecordBatch(long generation) {
+        this(generation, ByteBuffer.allocate(INITIAL_BYTES).order(ByteOrder.LITTLE_ENDIAN));
+    }
+
+    private RecordBatch(long generation, ByteBuffer bytes) {
         this.generation = generation;
-        bytes.position(HEADER_BYTES);
+        this.bytes = bytes.position(HEADER_BYTES);
+    }
+
+    /** An empty batch that takes over the buffer of this one, which nobody may use afterwards. */
+    RecordBatch recycle(long nextGeneration) {
+        return new RecordBatch(nextGeneration, bytes);
     }
 
     /** The generation that its records belong to. */
