@@ -57,9 +57,7 @@ public record Comparison(String table, KeyRange range, Field field, Operator ope
         requireNonNull(range, "range");
         requireNonNull(field, "field");
         requireNonNull(operator, "operator");
-        byte[] bytes = new byte[value.remaining()];
-        value.duplicate().get(bytes);
-        value = Transaction.copy(ByteBuffer.wrap(bytes));
+        value = Transaction.copy(value);
     }
 
     /** The value; each call returns a new view. */

@@ -1,6 +1,5 @@
 package org.consort.models;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -55,9 +54,9 @@ public final class Names {
         return name;
     }
 
-    /** Reads the bytes of a name without a copy, to look it up. Only its length is checked. */
-    public static ByteBuffer readView(ByteReader in) {
-        return in.getRawView(length(in));
+    /** Reads the bytes of a name, to look it up. Only its length is checked. */
+    public static byte[] readBytes(ByteReader in) {
+        return in.getRaw(length(in));
     }
 
     private static int length(ByteReader in) {

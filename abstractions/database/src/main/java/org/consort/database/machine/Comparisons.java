@@ -23,7 +23,7 @@ final class Comparisons {
         boolean holds = true;
         for (int left = in.getInt(0, Transaction.MAX_STEPS); left > 0; left--) {
             budget.step();
-            holds &= holds(in, store.directory().find(Names.readView(in)), budget);
+            holds &= holds(in, store.directory().find(Names.readBytes(in)), budget);
         }
         return holds;
     }

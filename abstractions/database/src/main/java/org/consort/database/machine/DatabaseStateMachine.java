@@ -106,7 +106,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer put(Entry entry, ByteReader in, boolean conditional) {
-        Table table = state.store().directory().find(Names.readView(in));
+        Table table = state.store().directory().find(Names.readBytes(in));
         byte[] key = Fields.key(in, 1);
         long expected = conditional ? in.getLong() : -1;
         byte[] value = in.getRest(Limits.VALUE_BYTES);
@@ -123,7 +123,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer delete(Entry entry, ByteReader in) {
-        Table table = state.store().directory().find(Names.readView(in));
+        Table table = state.store().directory().find(Names.readBytes(in));
         byte[] key = Fields.key(in, 1);
         in.atEnd();
         state.locks().checkWrite(table, key, Optional.empty());
@@ -157,10 +157,10 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer create(Entry entry, ByteReader in) {
-        ByteBuffer name = Names.readView(in);
+        byte[] name = Names.readBytes(in);
         long quota = in.getLong(1, TableInfo.MAX_QUOTA_BYTES);
         in.atEnd();
-        String text = StandardCharsets.US_ASCII.decode(name.duplicate()).toString();
+        String text = new String(name, StandardCharsets.US_ASCII);
         if (!Names.isName(text)) {
             throw new MalformedException("invalid table name");
         }
@@ -177,7 +177,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer quota(ByteReader in) {
-        Table table = state.store().directory().find(Names.readView(in));
+        Table table = state.store().directory().find(Names.readBytes(in));
         long quota = in.getLong(1, TableInfo.MAX_QUOTA_BYTES);
         in.atEnd();
         table.quota = quota;
@@ -185,7 +185,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer drop(Entry entry, ByteReader in) {
-        Table table = state.store().directory().find(Names.readView(in));
+        Table table = state.store().directory().find(Names.readBytes(in));
         in.atEnd();
         if (!table.scopes.isEmpty()) {
             throw new DeclinedException(
@@ -205,7 +205,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer grantLease(Entry entry, ByteReader in) {
-        Table table = state.store().directory().find(Names.readView(in));
+        Table table = state.store().directory().find(Names.readBytes(in));
         long id = in.getLong();
         long millis = in.getLong(1, Limits.MILLIS);
         in.atEnd();
@@ -221,7 +221,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private Lease readLease(ByteReader in) {
-        Table table = state.store().directory().find(Names.readView(in));
+        Table table = state.store().directory().find(Names.readBytes(in));
         long id = in.getLong();
         in.atEnd();
         return table.lease(id);
@@ -265,7 +265,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private LockScope scope(LockHold hold, ByteReader in) {
-        Table table = state.store().directory().find(Names.readView(in));
+        Table table = state.store().directory().find(Names.readBytes(in));
         byte[] from = Fields.key(in, 0);
         return new LockScope(hold, table, from, Fields.rangeEnd(in, from), in.getFlag());
     }

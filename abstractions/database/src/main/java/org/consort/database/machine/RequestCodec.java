@@ -149,7 +149,7 @@ final class RequestCodec {
     }
 
     static ByteBuffer transaction(int kind, Transaction transaction) {
-        ByteWriter out = new ByteWriter(64 * transaction.steps().size()).putByte(kind);
+        ByteWriter out = new ByteWriter(64 + 64 * transaction.steps().size()).putByte(kind);
         out.putFlag(transaction.lock().isPresent());
         transaction.lock().ifPresent(grant -> Fields.putGrant(out, grant).putFlag(transaction.unlocks()));
         return steps(out, transaction.steps()).buffer();
@@ -157,7 +157,9 @@ final class RequestCodec {
 
     private static ByteWriter steps(ByteWriter out, List<TransactionStep> steps) {
         out.putInt(steps.size());
-        steps.forEach(step -> step(out, step));
+        for (TransactionStep step : steps) {
+            step(out, step);
+        }
         return out;
     }
 
@@ -171,8 +173,14 @@ final class RequestCodec {
                     .putLong(condition.number())
                     .putBytes(condition.value());
         }
-        out.putBytes(steps(new ByteWriter(), branch.then()).buffer());
-        out.putBytes(steps(new ByteWriter(), branch.otherwise()).buffer());
+        part(out, branch.then());
+        part(out, branch.otherwise());
+    }
+
+    private static void part(ByteWriter out, List<TransactionStep> steps) {
+        int start = out.putInt(0).length();
+        int length = steps(out, steps).length() - start;
+        out.room(0).putInt(start - Integer.BYTES, length);
     }
 
     private static void update(ByteWriter out, TransactionStep.Update update) {

@@ -4,23 +4,40 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the rows that were looked up last, by hash. A row that is written often is found with one memory access, while the
- * sorted map needs one for each of its levels. Group's thread.
+ * Caches the rows that were looked up last, by hash. A row that is written often is found with a few memory accesses, while the
+ * sorted map needs as many for each of its levels. Group's thread.
  */
 final class RowCache {
 
     private static final int SLOTS = 1 << 16;
 
+    /** A row may be in any slot of its set. With one slot, a third of 25,000 rows would evict each other. */
+    private static final int WAYS = 8;
+
     private final @Nullable RowVersions[] slots = new RowVersions[SLOTS];
+
+    /** The upper half of each slot's hash, so that a search need not load the other rows of the set. */
+    private final short[] tags = new short[SLOTS];
 
     /** The versions of a key's row; null if the table has none. */
     @Nullable
     RowVersions find(Table table, byte[] key) {
-        int slot = (table.hash ^ TableDirectory.hash(key)) & SLOTS - 1;
-        RowVersions versions = slots[slot];
-        if (versions == null || !versions.isAt(table, key)) {
-            versions = table.versions(key);
-            slots[slot] = versions;
+        int hash = table.hash ^ TableDirectory.hash(key);
+        int first = hash & SLOTS - WAYS;
+        short tag = (short) (hash >>> Short.SIZE);
+        for (int slot = first; slot < first + WAYS; slot++) {
+            RowVersions cached = tags[slot] == tag ? slots[slot] : null;
+            if (cached != null && cached.isAt(table, key)) {
+                return cached;
+            }
+        }
+        RowVersions versions = table.versions(key);
+        if (versions != null) {
+            // The oldest row of the set leaves it.
+            System.arraycopy(slots, first, slots, first + 1, WAYS - 1);
+            System.arraycopy(tags, first, tags, first + 1, WAYS - 1);
+            slots[first] = versions;
+            tags[first] = tag;
         }
         return versions;
     }

@@ -1,7 +1,7 @@
 package org.consort.database.machine;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -19,15 +19,11 @@ final class TableDirectory {
     private @Nullable Table[] slots = new Table[16];
     private volatile Map<String, Table> byName = Map.of();
 
-    static int hash(byte[] name) {
-        return hash(ByteBuffer.wrap(name));
-    }
-
     /** FNV-1a (Fowler, Noll, Vo 1991). */
-    private static int hash(ByteBuffer name) {
+    static int hash(byte[] name) {
         int hash = 0x811c9dc5;
-        for (int i = name.position(); i < name.limit(); i++) {
-            hash = (hash ^ (name.get(i) & 0xff)) * 0x01000193;
+        for (byte each : name) {
+            hash = (hash ^ (each & 0xff)) * 0x01000193;
         }
         return hash ^ hash >>> 15;
     }
@@ -37,10 +33,10 @@ final class TableDirectory {
      *
      * @throws DeclinedException if there is none
      */
-    Table find(ByteBuffer name) {
+    Table find(byte[] name) {
         Table found = lookUp(name);
         if (found == null) {
-            throw missing(StandardCharsets.US_ASCII.decode(name.duplicate()).toString());
+            throw missing(new String(name, StandardCharsets.US_ASCII));
         }
         return found;
     }
@@ -55,13 +51,12 @@ final class TableDirectory {
     }
 
     @Nullable
-    Table lookUp(ByteBuffer name) {
+    Table lookUp(byte[] name) {
         int mask = slots.length - 1;
         int hash = hash(name);
         for (int slot = hash & mask; ; slot = slot + 1 & mask) {
             Table table = slots[slot];
-            if (table == null
-                    || table.hash == hash && ByteBuffer.wrap(table.nameBytes).equals(name)) {
+            if (table == null || table.hash == hash && Arrays.equals(table.nameBytes, name)) {
                 return table;
             }
         }

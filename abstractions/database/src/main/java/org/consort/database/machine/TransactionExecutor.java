@@ -22,19 +22,23 @@ import org.jspecify.annotations.Nullable;
 /** Executes the steps of one transaction outside the store, and writes the results to the store if all steps succeed. */
 final class TransactionExecutor {
 
-    private static final Comparator<RowKey> BY_ROW = Comparator.<RowKey>comparingLong(rowKey -> rowKey.table().created)
-            .thenComparing(RowKey::key, Arrays::compareUnsigned);
-
     private final RowStore store;
     private final LockTable locks;
     private final Optional<LockHold> lock;
     private final long at;
-    private final NavigableMap<RowKey, Staged> staged = new TreeMap<>(BY_ROW);
+    private final NavigableMap<RowKey, Staged> staged = new TreeMap<>();
     private final Results results = new Results(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final RowBudget budget;
 
     /** Identifies a row. */
-    private record RowKey(Table table, byte[] key) {}
+    private record RowKey(Table table, byte[] key) implements Comparable<RowKey> {
+
+        @Override
+        public int compareTo(RowKey other) {
+            int byTable = Long.compare(table.created, other.table.created);
+            return byTable != 0 ? byTable : Arrays.compareUnsigned(key, other.key);
+        }
+    }
 
     /**
      * A write that is not stored yet.
@@ -43,7 +47,13 @@ final class TransactionExecutor {
      * @param row the new version, which the store does not know; null if the row is deleted
      */
     private record Staged(
-            @Nullable RowVersions stored, @Nullable RowVersion row) {}
+            @Nullable RowVersions stored, @Nullable RowVersion row) {
+
+        long addedBytes() {
+            RowVersion before = stored == null ? null : stored.row();
+            return (row == null ? 0 : row.bytes()) - (before == null ? 0 : before.bytes());
+        }
+    }
 
     /** The first rows of a range, and the number of all. */
     record Range(List<RowVersion> rows, long count) {}
@@ -84,7 +94,7 @@ final class TransactionExecutor {
             switch (kind) {
                 case RequestCodec.IF_HELD -> locks.held(Fields.grant(in));
                 case RequestCodec.BRANCH -> branch(in, depth + 1);
-                default -> step(kind, store.directory().find(Names.readView(in)), in);
+                default -> step(kind, store.directory().find(Names.readBytes(in)), in);
             }
         }
         in.atEnd();
@@ -298,14 +308,21 @@ final class TransactionExecutor {
         return scope.from().length == 0 && scope.to().isEmpty();
     }
 
+    /** The writes are sorted by table. */
     private void checkQuotas() {
-        Map<Table, Long> more = new TreeMap<>(Comparator.comparingLong((Table table) -> table.created));
-        staged.forEach((rowKey, write) -> {
-            RowVersion before = write.stored() == null ? null : write.stored().row();
-            long after = write.row() == null ? 0 : write.row().bytes();
-            more.merge(rowKey.table(), after - (before == null ? 0 : before.bytes()), Long::sum);
-        });
-        more.forEach(Table::checkQuota);
+        Table table = null;
+        long more = 0;
+        for (Map.Entry<RowKey, Staged> write : staged.entrySet()) {
+            if (table != null && table != write.getKey().table()) {
+                table.checkQuota(more);
+                more = 0;
+            }
+            table = write.getKey().table();
+            more += write.getValue().addedBytes();
+        }
+        if (table != null) {
+            table.checkQuota(more);
+        }
     }
 
     /** One entry deletes all rows of a lease, so their number is limited. A transaction can exceed the limit once, by its steps. */

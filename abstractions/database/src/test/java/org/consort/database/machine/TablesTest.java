@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.consort.ConsortException;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
@@ -399,6 +400,23 @@ class TablesTest {
         assertEquals(
                 Optional.of(DatabaseError.BODY_FAILED), cluster.settled(thrown).rejection());
         assertEquals(Optional.empty(), a.get("t", Key.of("d")));
+    }
+
+    @Test
+    void a_transaction_must_fit_the_quota_of_each_of_its_tables() {
+        cluster.settled(a.create("x", 1000));
+        cluster.settled(a.create("y", 1000));
+        BiFunction<Integer, Integer, Outcome<CommitResult>> write =
+                (x, y) -> cluster.settled(Outcome.of(a.submit(Transaction.builder()
+                        .put("x", Key.of("1"), new byte[x])
+                        .put("y", Key.of("1"), new byte[y])
+                        .put("x", Key.of("2"), new byte[x])
+                        .put("y", Key.of("2"), new byte[y])
+                        .build())));
+
+        assertTrue(write.apply(300, 300).isDone());
+        assertEquals(Optional.of(DatabaseError.QUOTA), write.apply(550, 0).rejection());
+        assertEquals(Optional.of(DatabaseError.QUOTA), write.apply(0, 550).rejection());
     }
 
     @Test

@@ -1,0 +1,45 @@
+package org.consort.database.machine;
+
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RowCacheTest {
+
+    private final RowCache cache = new RowCache();
+    private final Table table = new Table("t", 1, Long.MAX_VALUE);
+
+    @Test
+    void finds_the_right_row_among_more_rows_than_it_has_slots() {
+        List<RowVersions> rows = createRows(200_000);
+
+        for (int round = 0; round < 2; round++) {
+            rows.forEach(row -> assertSame(row, cache.find(table, row.key)));
+        }
+    }
+
+    @Test
+    void keeps_nearly_all_rows_while_it_has_room() {
+        List<RowVersions> rows = createRows(25_000);
+        rows.forEach(row -> assertSame(row, cache.find(table, row.key)));
+
+        // From here on, only the cache can find them.
+        rows.forEach(table::remove);
+
+        long hits =
+                rows.stream().filter(row -> cache.find(table, row.key) == row).count();
+        assertTrue(hits > 24_500, hits + " hits");
+    }
+
+    private List<RowVersions> createRows(int count) {
+        List<RowVersions> rows = IntStream.range(0, count)
+                .mapToObj(number -> table.make(("key/" + number).getBytes(StandardCharsets.US_ASCII)))
+                .toList();
+        rows.forEach(row -> row.head = RowVersion.put(row, new RowStore.Draft(new byte[0], 0, Lease.NONE, 2)));
+        return rows;
+    }
+}
