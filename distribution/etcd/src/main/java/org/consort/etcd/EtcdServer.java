@@ -64,6 +64,8 @@ public final class EtcdServer implements AutoCloseable {
                 .withChildOption(ChannelOption.SO_KEEPALIVE, null)
                 .directExecutor()
                 .fallbackHandlerRegistry(new GrpcMethods(routes, threads.loop(), port))
+                // With a window that adapts, every burst of requests costs a ping and its answer.
+                .flowControlWindow(MESSAGE_BYTES)
                 .maxInboundMessageSize(MESSAGE_BYTES)
                 // As in etcd. With gzip, a few bytes from anyone would cost the event loop megabytes.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))

@@ -150,6 +150,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
             Channel channel = context.channel();
             if (received.getInt(0) == PREFACE) {
                 rememberCertificate(channel);
+                channel.pipeline().addLast(new WriteCoalescer());
                 server.fireChannelRead(channel);
             } else {
                 json.accept(channel);

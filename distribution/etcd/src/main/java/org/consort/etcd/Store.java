@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.RejectedException;
 import org.consort.View;
-import org.consort.database.Comparison;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
@@ -70,7 +69,7 @@ final class Store {
         this.tokenFile = settings.credentials()
                 .map(file -> TokenFile.read(file, EtcdSettings.PID, LoggerFactory.getLogger(Store.class)::error));
         this.memberId = memberId(group.self().name());
-        this.cached = new Users(Optional.empty(), tokenFile);
+        this.cached = new Users(authKey, Optional.empty(), tokenFile);
     }
 
     Group group() {
@@ -191,7 +190,7 @@ final class Store {
     Users users(Optional<Row> row) {
         Users known = cached;
         if (known.revision() != row.map(Row::revision).orElse(0L)) {
-            known = new Users(row, tokenFile);
+            known = new Users(authKey, row, tokenFile);
             cached = known;
         }
         return known;
@@ -350,9 +349,8 @@ final class Store {
     }
 
     private Transaction ifUsersAreUnchanged(Users users, TxnPlan plan) {
-        Comparison unchanged = Comparison.of(AUTH, authKey).revision(Comparison.Operator.EQUAL, users.revision());
         return Transaction.builder()
-                .branch(List.of(unchanged), plan.steps(), Transaction.builder())
+                .branch(users.unchanged(), plan.steps(), Transaction.builder())
                 .build();
     }
 

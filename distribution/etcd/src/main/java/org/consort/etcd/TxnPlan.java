@@ -70,6 +70,9 @@ final class TxnPlan {
 
     /** Checks the permissions for all operations, whether they will run or not. */
     void authorize(Access access) {
+        if (access.isRoot()) {
+            return;
+        }
         reads.forEach(access::checkRead);
         deletes.forEach(access::checkWrite);
         puts.forEach(key -> access.checkWrite(KeyRange.only(key)));
@@ -203,7 +206,10 @@ final class TxnPlan {
     }
 
     private void checkPut(Key key) {
-        EtcdError.DUPLICATE_KEY.throwIf(puts.contains(key) || deletes.stream().anyMatch(range -> range.contains(key)));
+        EtcdError.DUPLICATE_KEY.throwIf(puts.contains(key));
+        for (KeyRange range : deletes) {
+            EtcdError.DUPLICATE_KEY.throwIf(range.contains(key));
+        }
     }
 
     private void checkDelete(KeyRange range) {

@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.consort.database.Comparison;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
@@ -37,6 +38,7 @@ final class Users {
 
     private final StoredAuth stored;
     private final long revision;
+    private final List<Comparison> unchanged;
     private final Optional<TokenFile> tokenFile;
     private final Map<String, Access> accessByUser = new ConcurrentHashMap<>();
 
@@ -44,8 +46,9 @@ final class Users {
     private final Map<String, byte[]> verified = new ConcurrentHashMap<>();
 
     /** @param row of the table {@code etcd.auth}; empty if nobody has added a user or role yet */
-    Users(Optional<Row> row, Optional<TokenFile> tokenFile) {
+    Users(Key key, Optional<Row> row, Optional<TokenFile> tokenFile) {
         this.revision = row.map(Row::revision).orElse(0L);
+        this.unchanged = List.of(Comparison.of(Store.AUTH, key).revision(Comparison.Operator.EQUAL, revision));
         this.tokenFile = tokenFile;
         try {
             this.stored = StoredAuth.parseFrom(row.map(Row::value).orElse(ByteBuffer.allocate(0)));
@@ -63,6 +66,11 @@ final class Users {
 
     long revision() {
         return revision;
+    }
+
+    /** The conditions of a branch that runs only while these users are the current ones. */
+    List<Comparison> unchanged() {
+        return unchanged;
     }
 
     /** Whether clients must identify themselves. */

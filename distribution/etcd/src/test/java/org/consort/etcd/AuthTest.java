@@ -139,7 +139,7 @@ class AuthTest extends ThreeServers {
 
     @Test
     void a_write_that_follows_a_revocation_in_the_log_is_refused() {
-        Users users = new Users(database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
+        Users users = new Users(Key.of("etcd"), database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
         byte[] revoked = users.stored().toBuilder().removeRoles("u").build().toByteArray();
         Store store = new Store(
                 consort.group("a"), EtcdSettings.of(Map.of(), Path.of("")), CompletableFuture.completedFuture(0));
@@ -164,7 +164,7 @@ class AuthTest extends ThreeServers {
 
     @Test
     void a_token_ends_with_its_time_or_its_password_and_cannot_be_forged() {
-        Users users = new Users(database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
+        Users users = new Users(Key.of("etcd"), database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
         Instant late = Instant.now().plus(Users.TOKEN_LIFETIME).plusSeconds(1);
         assertFails(EtcdError.INVALID_TOKEN, () -> users.access(new Credentials(token, "", late)));
         assertFails(

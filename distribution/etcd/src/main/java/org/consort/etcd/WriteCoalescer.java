@@ -1,0 +1,65 @@
+package org.consort.etcd;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.util.concurrent.PromiseNotifier;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the small writes of a connection into one buffer. gRPC writes a response as several buffers of a few bytes, and the JDK would copy each of them
+ * into a direct buffer of its own. Nothing waits longer than until the next flush. Event loop.
+ */
+final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
+
+    static final int SMALL_BYTES = 512;
+
+    /** The channel's writability does not count what waits here, so this is far below its high-water mark. */
+    static final int BUFFER_BYTES = 8 << 10;
+
+    private final List<ChannelPromise> promises = new ArrayList<>();
+    private @Nullable ByteBuf pending;
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > SMALL_BYTES || promise.isVoid()) {
+            writePending(context);
+            var unused = context.write(message, promise);
+            return;
+        }
+        if (pending == null) {
+            pending = context.alloc().buffer();
+        }
+        pending.writeBytes(bytes);
+        bytes.release();
+        promises.add(promise);
+        if (pending.readableBytes() > BUFFER_BYTES - SMALL_BYTES) {
+            writePending(context);
+        }
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        writePending(context);
+        context.flush();
+    }
+
+    /** The channel is closed, so it fails the promises and releases the buffer. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        writePending(context);
+    }
+
+    private void writePending(ChannelHandlerContext context) {
+        ByteBuf bytes = pending;
+        if (bytes != null) {
+            ChannelPromise[] waiting = promises.toArray(ChannelPromise[]::new);
+            pending = null;
+            promises.clear();
+            var unused = context.write(bytes).addListener(new PromiseNotifier<>(false, waiting));
+        }
+    }
+}
