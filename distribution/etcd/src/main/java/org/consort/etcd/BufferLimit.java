@@ -4,6 +4,7 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
@@ -31,6 +32,14 @@ final class BufferLimit {
         connections.add(allocator);
         channel.config().setAllocator(allocator);
         var unused = channel.closeFuture().addListener(closed -> remove(allocator));
+    }
+
+    /** Counts other memory of a connection until a write has ended. Does nothing before {@link #add}. */
+    static void countUntil(ChannelFuture write, int bytes) {
+        if (write.channel().alloc() instanceof Allocator connection) {
+            connection.count(bytes);
+            var unused = write.addListener(ended -> connection.count(-bytes));
+        }
     }
 
     private void remove(Allocator connection) {

@@ -1,6 +1,7 @@
 package org.consort.etcd;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -19,6 +20,9 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
     /** The channel's writability does not count what waits here, so this is far below its high-water mark. */
     static final int BUFFER_BYTES = 8 << 10;
+
+    /** The promises of a response keep its stream on the heap, even if the client has reset it. A stream has at least two, and about 1.2 KiB. */
+    private static final int PROMISE_BYTES = 640;
 
     private final List<ChannelPromise> promises = new ArrayList<>();
     private @Nullable ByteBuf pending;
@@ -47,6 +51,12 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
         context.flush();
     }
 
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        writePending(context);
+        var unused = context.close(promise);
+    }
+
     /** The channel is closed, so it fails the promises and releases the buffer. */
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
@@ -59,7 +69,8 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
             ChannelPromise[] waiting = promises.toArray(ChannelPromise[]::new);
             pending = null;
             promises.clear();
-            var unused = context.write(bytes).addListener(new PromiseNotifier<>(false, waiting));
+            ChannelFuture write = context.write(bytes).addListener(new PromiseNotifier<>(false, waiting));
+            BufferLimit.countUntil(write, waiting.length * PROMISE_BYTES);
         }
     }
 }

@@ -63,9 +63,27 @@ class WriteCoalescerTest {
     void waiting_writes_fail_when_the_channel_closes() {
         ChannelFuture write = write("a");
 
-        var unused = channel.close();
+        channel.unsafe().close(channel.voidPromise());
+        channel.runPendingTasks();
 
         assertInstanceOf(ClosedChannelException.class, write.cause());
+    }
+
+    @Test
+    void tiny_writes_count_towards_the_buffer_limit_until_they_are_sent() {
+        new BufferLimit(4 << 20, warning -> {}).add(channel);
+        for (int i = 0; i < 10_000; i++) {
+            var unused = write("four");
+            channel.flush();
+        }
+        assertTrue(channel.isOpen());
+
+        for (int i = 0; i < 10_000; i++) {
+            var unused = write("four");
+        }
+        channel.runPendingTasks();
+
+        assertFalse(channel.isOpen());
     }
 
     private ChannelFuture write(String text) {
