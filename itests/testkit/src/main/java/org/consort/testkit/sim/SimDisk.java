@@ -192,6 +192,11 @@ final class SimDisk implements Disk {
     }
 
     @Override
+    public boolean isMissing(String name) {
+        return !files.containsKey(name);
+    }
+
+    @Override
     public Appender create(String name) throws IOException {
         checkLock();
         if (files.containsKey(name)) {

@@ -42,6 +42,11 @@ public record TimedDisk(Disk disk, LongSupplier clock, LatencyHistogram fsyncs) 
     }
 
     @Override
+    public boolean isMissing(String name) {
+        return disk.isMissing(name);
+    }
+
+    @Override
     public Appender create(String name) throws IOException {
         return new TimedAppender(disk.create(name), clock, fsyncs);
     }

@@ -180,7 +180,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             context.finish(
                     End.FAILED,
                     "the records in " + storage.disk().where() + " are intact, but can't be decoded: " + e.getMessage()
-                            + "; were they written by another version?");
+                            + "; was a log file deleted, or were they written by another version?");
         }
     }
 

@@ -31,6 +31,9 @@ public interface Disk extends AutoCloseable {
     /** Names of all files, sorted; none if there is no such place yet. */
     List<String> names() throws IOException;
 
+    /** Whether a file certainly does not exist. Unlike {@link #names}, this works in a process that has no file descriptors left. */
+    boolean isMissing(String name);
+
     /** Creates a file that was not there before. */
     Appender create(String name) throws IOException;
 

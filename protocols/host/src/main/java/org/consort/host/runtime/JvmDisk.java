@@ -66,6 +66,11 @@ public final class JvmDisk implements Disk {
     }
 
     @Override
+    public boolean isMissing(String name) {
+        return Files.notExists(directory.resolve(name));
+    }
+
+    @Override
     public Appender create(String name) throws IOException {
         return whileOpen(() -> createFile(name));
     }

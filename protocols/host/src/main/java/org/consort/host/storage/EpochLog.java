@@ -56,7 +56,9 @@ public final class EpochLog {
     /** Files were lost while records of this generation were written; -1 if none ever were. */
     private long lostGeneration = -1;
 
+    private long snapshotGeneration = -1;
     private long nextCheckNanos = Long.MIN_VALUE;
+    private boolean isCheckDue;
     private boolean closed;
     private String error = "";
 
@@ -118,6 +120,7 @@ public final class EpochLog {
 
     /** The snapshot of this generation is stable. From the first one on, all stable records count. */
     public void begins(long snapshotsGeneration) {
+        snapshotGeneration = snapshotsGeneration;
         begun |= snapshotsGeneration > lostGeneration;
         tell();
     }
@@ -167,15 +170,23 @@ public final class EpochLog {
         } else if (nowNanos >= retryNanos && underWay >= 0) {
             write(waiting.element());
         }
-        if (begun && underWay < 0 && nowNanos >= nextCheckNanos) {
+        if (begun && nowNanos >= nextCheckNanos) {
             nextCheckNanos = nowNanos + CHECK_NANOS;
-            executor.execute(() -> {
-                try {
-                    writer.check();
-                } catch (IOException e) {
-                    owner.onGroupThread(() -> lost(e));
-                }
-            });
+            // A busy log checks before its next write, so that checks don't pile up behind a disk that hangs.
+            isCheckDue = underWay >= 0;
+            if (!isCheckDue) {
+                long snapshot = snapshotGeneration;
+                executor.execute(() -> checkFiles(snapshot));
+            }
+        }
+    }
+
+    /** Storage executor. */
+    private void checkFiles(long snapshot) {
+        try {
+            writer.check(snapshot);
+        } catch (IOException e) {
+            owner.onGroupThread(() -> lost(e));
         }
     }
 
@@ -210,10 +221,17 @@ public final class EpochLog {
 
     private void write(RecordBatch batch) {
         boolean isNew = !begun;
+        // An operator may have made room on a full disk by deleting the log.
+        boolean checks = begun && (isCheckDue || !error.isEmpty());
+        long snapshot = snapshotGeneration;
+        isCheckDue = false;
         isWriting = true;
         retryNanos = Long.MAX_VALUE;
         executor.execute(() -> {
             try {
+                if (checks) {
+                    checkFiles(snapshot);
+                }
                 if (isNew) {
                     folder.owner().claim(folder.disk());
                 }

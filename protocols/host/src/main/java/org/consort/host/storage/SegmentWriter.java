@@ -2,7 +2,10 @@ package org.consort.host.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.consort.host.runtime.Disk;
+import org.consort.host.runtime.FileLostException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +17,10 @@ public final class SegmentWriter {
     private final Disk disk;
     private long epochLog;
     private final long limitBytes;
+
+    /** The segments of this generation that have stable batches. A compaction may delete those of earlier generations at any time. */
+    private final List<String> stableFiles = new ArrayList<>();
+
     private Disk.@Nullable Appender appender;
     private String file = "";
     private long generation;
@@ -73,6 +80,9 @@ public final class SegmentWriter {
         open().force();
         bytes += length;
         number++;
+        if (!holdsStable) {
+            stableFiles.add(file);
+        }
         holdsStable = true;
     }
 
@@ -92,14 +102,27 @@ public final class SegmentWriter {
     }
 
     /**
-     * Checks that the present segment is still there.
+     * Checks that the files of this generation are still there.
      *
-     * @throws org.consort.host.runtime.FileLostException if it is not
+     * @param snapshotGeneration of the last snapshot that is on disk
+     * @throws FileLostException if one is not
      */
-    void check() throws IOException {
+    void check(long snapshotGeneration) throws IOException {
         Disk.Appender open = appender;
         if (open != null) {
             open.check();
+        }
+        for (String name : stableFiles) {
+            checkExists(name);
+        }
+        if (snapshotGeneration == generation && !stableFiles.isEmpty()) {
+            checkExists(new LogFileName(epochLog, generation, 0).text());
+        }
+    }
+
+    private void checkExists(String name) throws FileLostException {
+        if (disk.isMissing(name)) {
+            throw new FileLostException(name + " in " + disk.where());
         }
     }
 
@@ -138,6 +161,9 @@ public final class SegmentWriter {
         } catch (IOException | RuntimeException e) {
             abandon();
             throw e;
+        }
+        if (generation != next) {
+            stableFiles.clear();
         }
         generation = next;
     }

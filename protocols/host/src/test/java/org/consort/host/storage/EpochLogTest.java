@@ -1,6 +1,7 @@
 package org.consort.host.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
@@ -19,8 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A log on real files, whose storage thread runs when the test says so. */
+/** A log on real files, whose storage thread runs when the test says so. Each batch gets its own segment. */
 class EpochLogTest implements EpochLog.Owner {
 
     private final Deque<Runnable> storageTasks = new ArrayDeque<>();
@@ -45,8 +48,8 @@ class EpochLogTest implements EpochLog.Owner {
             @Override
             public void close() {}
         };
-        log = new EpochLog(1, new EpochLog.LogFolder(disk, executor, 1 << 20, new LogOwner("main", "a")), this);
-        log.begins(1);
+        log = new EpochLog(1, new EpochLog.LogFolder(disk, executor, 1, new LogOwner("main", "a")), this);
+        log.begins(0);
     }
 
     @AfterEach
@@ -104,6 +107,63 @@ class EpochLogTest implements EpochLog.Owner {
         runStorageThread();
 
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L), confirmed.get(confirmed.size() - 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "000001-000001-000001.log, false",
+        "000001-000001-000001.log, true",
+        "000001-000001.snapshot, false",
+        "000001-000001.snapshot, true"
+    })
+    void after_the_loss_of_a_closed_file_nothing_is_confirmed_until_the_next_snapshot(String file, boolean isBusy)
+            throws IOException {
+        sync(1);
+        sync(2);
+        publishSnapshot();
+        Files.delete(folder.resolve(file));
+
+        if (isBusy) {
+            sync(3);
+        }
+        log.tick(0);
+        sync(4);
+        runStorageThread();
+        assertFalse(confirmed.stream().anyMatch(records -> records.contains(4L)));
+
+        log.roll();
+        sync(5);
+        publishSnapshot();
+        log.tick(TimeUnit.SECONDS.toNanos(1));
+        sync(6);
+        runStorageThread();
+        assertEquals(List.of(5L, 6L), confirmed.get(confirmed.size() - 1));
+    }
+
+    @Test
+    void a_retry_notices_a_segment_that_was_deleted_while_the_disk_failed() throws IOException {
+        sync(1);
+        publishSnapshot();
+        Files.createFile(folder.resolve("000001-000001-000002.log"));
+        sync(2);
+        runStorageThread();
+        Files.delete(folder.resolve("000001-000001-000001.log"));
+
+        log.tick(0);
+        log.tick(TimeUnit.SECONDS.toNanos(1));
+        runStorageThread();
+
+        assertEquals(2, log.onDisk());
+        assertEquals(List.of(List.of(1L)), confirmed);
+    }
+
+    private void publishSnapshot() throws IOException {
+        runStorageThread();
+        SnapshotFile snapshot = new SnapshotFile(disk, 1, log.generation());
+        snapshot.write(false, out -> out.write(1));
+        snapshot.publish();
+        LogFiles.dropGenerationsBefore(disk, 1, log.generation());
+        log.begins(log.generation());
     }
 
     private void sync(long... records) {
