@@ -1,6 +1,7 @@
 package org.consort.control.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -47,6 +48,12 @@ class InterleavingsTest {
                 throw new AssertionError("replay with -Dconsort.seed=" + seed, e);
             }
         });
+    }
+
+    /** This schedule ends before any member has applied the changes that only their time limits can decide. */
+    @Test
+    void changes_expire_if_their_submitters_and_their_rule_are_gone() {
+        new Schedules(985994088).run();
     }
 
     /** One schedule, all of it drawn from the seed. */
@@ -210,15 +217,16 @@ class InterleavingsTest {
 
         private void finish() {
             former.forEach(TestMember::settle);
-            for (int i = 0; i < 100 && isOpen(); i++) {
-                log.settle();
-                log.members.values().forEach(TestMember::fireTimers);
-            }
             log.settle();
+            for (int i = 0; i < 100 && isOpen(); i++) {
+                log.members.values().forEach(TestMember::fireTimers);
+                log.settle();
+            }
             former.forEach(TestMember::settle);
+            assertFalse(isOpen(), "a change or a call is still open, although all timers have fired");
         }
 
-        /** Changes of members that are gone have to be decided too. */
+        /** Changes of members that are gone have to be decided too. Only members that have applied the whole log know them all. */
         private boolean isOpen() {
             return calls.keySet().stream().anyMatch(c -> !c.isDone())
                     || log.members.values().stream()
