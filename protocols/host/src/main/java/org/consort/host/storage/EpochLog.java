@@ -60,7 +60,12 @@ public final class EpochLog {
     private long nextCheckNanos = Long.MIN_VALUE;
     private boolean isCheckDue;
     private boolean closed;
-    private String error = "";
+
+    /** Why the last write failed; empty if it succeeded. */
+    private String writeError = "";
+
+    /** Which file was lost; empty again when a later snapshot is stable. */
+    private String loss = "";
 
     /** The directory, the executor that writes to it, and the owner of the log. */
     public record LogFolder(Disk disk, TaskExecutor executor, long segmentBytes, LogOwner owner) {}
@@ -115,13 +120,16 @@ public final class EpochLog {
 
     /** Why the disk fails; empty if it does not. */
     public String error() {
-        return error;
+        return writeError.isEmpty() ? loss : writeError;
     }
 
     /** The snapshot of this generation is stable. From the first one on, all stable records count. */
     public void begins(long snapshotsGeneration) {
         snapshotGeneration = snapshotsGeneration;
-        begun |= snapshotsGeneration > lostGeneration;
+        if (snapshotsGeneration > lostGeneration) {
+            begun = true;
+            setErrors(writeError, "");
+        }
         tell();
     }
 
@@ -165,7 +173,7 @@ public final class EpochLog {
 
     public void tick(long nowNanos) {
         // An attempt may take longer than the interval. If two succeeded, the second would count for the next batch.
-        if (!error.isEmpty() && !isWriting && retryNanos == Long.MAX_VALUE) {
+        if (!writeError.isEmpty() && !isWriting && retryNanos == Long.MAX_VALUE) {
             retryNanos = nowNanos + RETRY_NANOS;
         } else if (nowNanos >= retryNanos && underWay >= 0) {
             write(waiting.element());
@@ -222,7 +230,7 @@ public final class EpochLog {
     private void write(RecordBatch batch) {
         boolean isNew = !begun;
         // An operator may have made room on a full disk by deleting the log.
-        boolean checks = begun && (isCheckDue || !error.isEmpty());
+        boolean checks = begun && (isCheckDue || !writeError.isEmpty());
         long snapshot = snapshotGeneration;
         isCheckDue = false;
         isWriting = true;
@@ -236,28 +244,33 @@ public final class EpochLog {
                     folder.owner().claim(folder.disk());
                 }
                 writer.write(batch);
-                long of = writer.epochLog();
-                owner.onGroupThread(() -> written(batch, of));
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
+                // A write needs direct memory, so it can fail with an OutOfMemoryError while the heap has room.
                 owner.onGroupThread(() -> notWritten(e));
+                return;
             }
+            long of = writer.epochLog();
+            owner.onGroupThread(() -> written(batch, of));
         });
     }
 
-    private void notWritten(Exception e) {
+    private void notWritten(Throwable e) {
         isWriting = false;
-        if (e instanceof FileLostException cause) {
-            lost(cause);
-        } else {
-            failed(String.valueOf(e.getMessage()));
+        if (e instanceof FileLostException) {
+            lost(e);
         }
+        setErrors(describe(e), loss);
     }
 
     /** Nothing counts until there is another snapshot. */
-    private void lost(IOException e) {
+    private void lost(Throwable e) {
         begun = false;
         lostGeneration = generation;
-        failed(String.valueOf(e.getMessage()));
+        setErrors(writeError, describe(e));
+    }
+
+    private static String describe(Throwable e) {
+        return e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
     }
 
     private void written(RecordBatch batch, long of) {
@@ -271,10 +284,7 @@ public final class EpochLog {
         spare = batch.length() <= SPARE_BYTES ? batch : null;
         stable = underWay;
         underWay = -1;
-        if (!error.isEmpty()) {
-            error = "";
-            owner.diskFails(this, "");
-        }
+        setErrors("", loss);
         tell();
         if (!waiting.isEmpty() || stable < asked) {
             go();
@@ -284,14 +294,16 @@ public final class EpochLog {
         }
     }
 
-    private void failed(String why) {
+    /** Notifies the owner if the disk begins to fail, or works again. */
+    private void setErrors(String newWriteError, String newLoss) {
         if (closed) {
             return;
         }
-        boolean isNew = error.isEmpty();
-        error = why;
-        if (isNew) {
-            owner.diskFails(this, why);
+        boolean worked = error().isEmpty();
+        writeError = newWriteError;
+        loss = newLoss;
+        if (worked != error().isEmpty()) {
+            owner.diskFails(this, error());
         }
     }
 

@@ -68,7 +68,7 @@ public final class SegmentWriter {
                 unproven = null;
             }
             force(batch.sealed(number));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             abandon();
             throw e;
         }
@@ -78,12 +78,12 @@ public final class SegmentWriter {
         long length = sealed.remaining();
         open().write(sealed);
         open().force();
-        bytes += length;
-        number++;
         if (!holdsStable) {
             stableFiles.add(file);
         }
         holdsStable = true;
+        bytes += length;
+        number++;
     }
 
     /** Marks everything before as stable, without waiting for the disk. A mark has the number of the next batch. */
@@ -158,7 +158,7 @@ public final class SegmentWriter {
             bytes = header.remaining();
             open().write(header);
             disk.forceNames();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             abandon();
             throw e;
         }

@@ -13,6 +13,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.consort.host.metrics.GroupCounters;
+import org.consort.host.metrics.TimedDisk;
+import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.runtime.JvmDisk;
 import org.consort.spi.Frame;
@@ -31,6 +34,8 @@ class EpochLogTest implements EpochLog.Owner {
     /** The records in the files at each confirmation. */
     private final List<List<Long>> confirmed = new ArrayList<>();
 
+    private final List<String> reports = new ArrayList<>();
+    private boolean throwsError;
     private Path folder;
     private JvmDisk disk;
     private EpochLog log;
@@ -48,8 +53,17 @@ class EpochLogTest implements EpochLog.Owner {
             @Override
             public void close() {}
         };
-        log = new EpochLog(1, new EpochLog.LogFolder(disk, executor, 1, new LogOwner("main", "a")), this);
+        Disk failing = new TimedDisk(disk, this::readClock, new GroupCounters().fsyncs());
+        log = new EpochLog(1, new EpochLog.LogFolder(failing, executor, 1, new LogOwner("main", "a")), this);
         log.begins(0);
+    }
+
+    /** The disk reads the clock around each fsync, which lets a test fail there. */
+    private long readClock() {
+        if (throwsError) {
+            throw new InternalError("of the test");
+        }
+        return 0;
     }
 
     @AfterEach
@@ -89,6 +103,22 @@ class EpochLogTest implements EpochLog.Owner {
             log.tick(TimeUnit.SECONDS.toNanos(second));
             runStorageThread();
         }
+
+        assertEquals(List.of(List.of(1L)), confirmed);
+        assertEquals("", log.error());
+    }
+
+    @Test
+    void a_write_that_throws_an_error_is_reported_and_retried() {
+        throwsError = true;
+        sync(1);
+        runStorageThread();
+        assertEquals(List.of("java.lang.InternalError: of the test"), reports);
+        throwsError = false;
+
+        log.tick(0);
+        log.tick(TimeUnit.SECONDS.toNanos(1));
+        runStorageThread();
 
         assertEquals(List.of(List.of(1L)), confirmed);
         assertEquals("", log.error());
@@ -157,6 +187,47 @@ class EpochLogTest implements EpochLog.Owner {
         assertEquals(List.of(List.of(1L)), confirmed);
     }
 
+    @Test
+    void the_loss_of_a_file_is_reported_until_the_next_snapshot_is_on_disk() throws IOException {
+        deleteSnapshot();
+        log.roll();
+        sync(2);
+        runStorageThread();
+        assertEquals(List.of(log.error()), reports);
+
+        publishSnapshot();
+
+        assertEquals(List.of(reports.get(0), ""), reports);
+        assertEquals(List.of(2L), confirmed.get(confirmed.size() - 1));
+    }
+
+    @Test
+    void a_new_snapshot_does_not_hide_a_write_that_fails() throws IOException {
+        deleteSnapshot();
+        log.roll();
+        sync(2);
+        runStorageThread();
+        Files.createFile(folder.resolve("000001-000002-000003.log"));
+        sync(3);
+
+        publishSnapshot();
+        assertEquals(1, reports.size(), reports::toString);
+        assertNotEquals("", log.error());
+
+        log.tick(TimeUnit.SECONDS.toNanos(1));
+        log.tick(TimeUnit.SECONDS.toNanos(2));
+        runStorageThread();
+        assertEquals(List.of(reports.get(0), ""), reports);
+    }
+
+    private void deleteSnapshot() throws IOException {
+        sync(1);
+        publishSnapshot();
+        Files.delete(folder.resolve("000001-000001.snapshot"));
+        log.tick(0);
+        runStorageThread();
+    }
+
     private void publishSnapshot() throws IOException {
         runStorageThread();
         SnapshotFile snapshot = new SnapshotFile(disk, 1, log.generation());
@@ -204,5 +275,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Override
-    public void diskFails(EpochLog epochLog, String why) {}
+    public void diskFails(EpochLog epochLog, String why) {
+        reports.add(why);
+    }
 }
