@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Limits the memory of all connections: incomplete requests, and responses that clients have not read. Each connection has its own
+ * Limits the memory of all connections: open streams, incomplete requests, and responses that clients have not read. Each connection has its own
  * allocator, which counts its buffers. Above the limit, the connection that has the most is closed. Event loop.
  */
 final class BufferLimit {
@@ -32,6 +32,13 @@ final class BufferLimit {
         connections.add(allocator);
         channel.config().setAllocator(allocator);
         var unused = channel.closeFuture().addListener(closed -> remove(allocator));
+    }
+
+    /** Counts other memory of a connection, or releases it if the number is negative. Does nothing before {@link #add}. */
+    static void count(Channel channel, int bytes) {
+        if (channel.alloc() instanceof Allocator connection) {
+            connection.count(bytes);
+        }
     }
 
     /** Counts other memory of a connection until a write has ended. Does nothing before {@link #add}. */
@@ -55,7 +62,8 @@ final class BufferLimit {
         remove(largest);
         warn.accept("closing the connection of " + largest.channel.remoteAddress() + ", which holds "
                 + (largest.bytes >> 20)
-                + " MiB of incomplete requests or unread responses. All connections together may hold " + (limit >> 20)
+                + " MiB in open streams, incomplete requests or unread responses. All connections together may hold "
+                + (limit >> 20)
                 + " MiB: fix the client, or raise 'buffers.limit.mb'");
         // Later, because a handler is allocating. Past the handlers, because gRPC would wait for the calls to end.
         largest.channel.eventLoop().execute(() -> largest.channel.unsafe().close(largest.channel.voidPromise()));

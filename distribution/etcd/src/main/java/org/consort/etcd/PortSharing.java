@@ -152,6 +152,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
                 rememberCertificate(channel);
                 channel.pipeline().addLast(new WriteCoalescer());
                 server.fireChannelRead(channel);
+                StreamCounter.install(channel);
             } else {
                 json.accept(channel);
             }

@@ -45,6 +45,8 @@ import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** JSON and TLS on the port of gRPC, and the settings of that port. */
 class PortTest extends ThreeServers {
@@ -301,6 +303,28 @@ class PortTest extends ThreeServers {
             assertEquals(
                     Status.Code.UNAVAILABLE,
                     assertThrows(StatusRuntimeException.class, idle::next)
+                            .getStatus()
+                            .getCode());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7000})
+    void streams_and_their_headers_count_towards_the_buffer_limit_while_they_are_open(int tokenBytes)
+            throws IOException {
+        EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "4"));
+        int tooMany = (4 << 20) / (StreamCounter.STREAM_BYTES + tokenBytes) + 1;
+        try (TestClient careless = new TestClient(server);
+                TestClient careful = new TestClient(server)) {
+            var first = careless.with("token", "t".repeat(tokenBytes)).watchStream();
+            for (int i = 0; i < tooMany; i++) {
+                careless.watchStream();
+                careful.range(TestClient.rangeOf("k", "").setSerializable(true));
+            }
+
+            assertEquals(
+                    Status.Code.UNAVAILABLE,
+                    assertThrows(StatusRuntimeException.class, first::next)
                             .getStatus()
                             .getCode());
         }
