@@ -5,24 +5,32 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import java.net.SocketAddress;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Limits the memory of all connections: open streams, incomplete requests, and responses that clients have not read. Each connection has its own
- * allocator, which counts its buffers. Above the limit, the connection that has the most is closed. Event loop.
+ * allocator, which counts its buffers. Above the limit, the connection that has the most is closed. If connections without
+ * permissions have more than half of the limit, it is one of them. Event loop.
  */
 final class BufferLimit {
 
     private final long limit;
+    private final Predicate<SocketAddress> hasPermissions;
     private final Consumer<String> warn;
     private final Set<Allocator> connections = new HashSet<>();
     private long total;
 
-    BufferLimit(long limit, Consumer<String> warn) {
+    /** @param hasPermissions whether the connection from an address has a call with permissions */
+    BufferLimit(long limit, Predicate<SocketAddress> hasPermissions, Consumer<String> warn) {
         this.limit = limit;
+        this.hasPermissions = hasPermissions;
         this.warn = warn;
     }
 
@@ -35,7 +43,7 @@ final class BufferLimit {
     }
 
     /** Counts other memory of a connection, or releases it if the number is negative. Does nothing before {@link #add}. */
-    static void count(Channel channel, int bytes) {
+    static void count(Channel channel, long bytes) {
         if (channel.alloc() instanceof Allocator connection) {
             connection.count(bytes);
         }
@@ -56,13 +64,17 @@ final class BufferLimit {
     }
 
     private void closeLargest() {
-        Allocator largest = connections.stream()
-                .max(Comparator.comparingLong(each -> each.bytes))
-                .orElseThrow();
+        // Otherwise anyone could displace a client by spreading the load over many small connections.
+        List<Allocator> anonymous = connections.stream()
+                .filter(each -> !hasPermissions.test(each.channel.remoteAddress()))
+                .toList();
+        boolean areMost = anonymous.stream().mapToLong(each -> each.bytes).sum() > limit / 2;
+        Allocator largest =
+                Collections.max(areMost ? anonymous : connections, Comparator.comparingLong(each -> each.bytes));
         remove(largest);
         warn.accept("closing the connection of " + largest.channel.remoteAddress() + ", which holds "
-                + (largest.bytes >> 20)
-                + " MiB in open streams, incomplete requests or unread responses. All connections together may hold "
+                + (largest.bytes >> 10)
+                + " KiB in open streams, incomplete requests or unread responses. All connections together may hold "
                 + (limit >> 20)
                 + " MiB: fix the client, or raise 'buffers.limit.mb'");
         // Later, because a handler is allocating. Past the handlers, because gRPC would wait for the calls to end.
@@ -78,7 +90,7 @@ final class BufferLimit {
             this.channel = channel;
         }
 
-        private void count(int more) {
+        private void count(long more) {
             if (connections.contains(this)) {
                 bytes += more;
                 total += more;

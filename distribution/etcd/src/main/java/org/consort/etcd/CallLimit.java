@@ -48,6 +48,10 @@ final class CallLimit {
         return callsByPeer.values().stream().flatMap(Set::stream).toList();
     }
 
+    boolean hasCalls(SocketAddress peer) {
+        return callsByPeer.containsKey(peer);
+    }
+
     /** If the limit is reached, ends the oldest call of the busiest connection. That connection must have at least two calls more than the new call's. */
     void makeRoomFor(Call call) {
         if (calls >= callsLimit) {

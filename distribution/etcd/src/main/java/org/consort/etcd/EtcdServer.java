@@ -54,7 +54,10 @@ public final class EtcdServer implements AutoCloseable {
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
         Routes routes = new Routes(store, settings, cluster, threads);
         PortSharing port = new PortSharing(
-                settings.tls(), settings.limits(), channel -> JsonGateway.install(channel, routes, store));
+                settings.tls(),
+                settings.limits(),
+                routes::hasPermittedCall,
+                channel -> JsonGateway.install(channel, routes, store));
         this.server = NettyServerBuilder.forAddress(settings.address())
                 .channelFactory(port::newServerChannel)
                 .bossEventLoopGroup(threads.loops())

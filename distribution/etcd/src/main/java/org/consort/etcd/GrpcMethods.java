@@ -74,7 +74,7 @@ final class GrpcMethods extends HandlerRegistry {
             String commonName = port.commonName(call.getAttributes());
             Credentials credentials = new Credentials(token, commonName, Instant.now());
             return new GrpcCall<>(call, parser, loop, credentials, "true".equals(headers.get(HAS_LEADER)))
-                    .start(routes, route);
+                    .start(routes, route, port.streams().starting());
         });
     }
 
@@ -122,7 +122,7 @@ final class GrpcMethods extends HandlerRegistry {
             this.parser = parser;
         }
 
-        ServerCall.Listener<byte[]> start(Routes routes, Route<Q> route) {
+        ServerCall.Listener<byte[]> start(Routes routes, Route<Q> route, StreamCounter.Usage usage) {
             if (route.streams()) {
                 call.setOnReadyThreshold(SEND_BUFFER_BYTES);
             }
@@ -131,7 +131,7 @@ final class GrpcMethods extends HandlerRegistry {
                 // This may deliver a request at once, so it must wait until gRPC has the listener.
                 loop().execute(() -> run(this::requestOne));
             });
-            return new Listener(route.streams());
+            return new Listener(route.streams(), usage);
         }
 
         private AdmittedCall<Q> admitted() {
@@ -173,14 +173,17 @@ final class GrpcMethods extends HandlerRegistry {
         private final class Listener extends ServerCall.Listener<byte[]> {
 
             private final boolean streams;
+            private final StreamCounter.Usage usage;
 
-            Listener(boolean streams) {
+            Listener(boolean streams, StreamCounter.Usage usage) {
                 this.streams = streams;
+                this.usage = usage;
             }
 
             @Override
             public void onMessage(byte[] request) {
                 hasRequest = true;
+                usage.delivered(request.length);
                 run(() -> admitted().parse(request.length, () -> admitted().onRequest(parse(request))));
             }
 

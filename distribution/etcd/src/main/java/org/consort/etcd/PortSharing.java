@@ -10,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
@@ -48,16 +50,25 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     private final Optional<SslContext> tls;
     private final int limit;
     private final BufferLimit buffers;
+    private final StreamCounter streams = new StreamCounter();
+    private final ReadThrottle throttle = new ReadThrottle();
     private final Consumer<Channel> json;
     private final Map<List<SocketAddress>, String> commonNames = new HashMap<>();
     private final Set<Channel> connections = new HashSet<>();
     private final ThrottledWarnings warnings = new ThrottledWarnings();
 
-    /** @param json adds the handlers for HTTP/1.1 to a connection */
-    PortSharing(Optional<SslContext> tls, EtcdSettings.Limits limits, Consumer<Channel> json) {
+    /**
+     * @param hasPermissions whether the connection from an address has a call with permissions
+     * @param json adds the handlers for HTTP/1.1 to a connection
+     */
+    PortSharing(
+            Optional<SslContext> tls,
+            EtcdSettings.Limits limits,
+            Predicate<SocketAddress> hasPermissions,
+            Consumer<Channel> json) {
         this.tls = tls;
         this.limit = limits.connections();
-        this.buffers = new BufferLimit(limits.bufferBytes(), this::warn);
+        this.buffers = new BufferLimit(limits.bufferBytes(), hasPermissions, this::warn);
         this.json = json;
     }
 
@@ -79,6 +90,10 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         var unused = server.closeFuture()
                 .addListener(closed -> List.copyOf(connections).forEach(Channel::close));
         return server;
+    }
+
+    StreamCounter streams() {
+        return streams;
     }
 
     /** The name in the verified certificate of a gRPC call's connection; empty if there is none. */
@@ -150,9 +165,13 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
             Channel channel = context.channel();
             if (received.getInt(0) == PREFACE) {
                 rememberCertificate(channel);
-                channel.pipeline().addLast(new WriteCoalescer());
+                channel.pipeline().addLast(throttle, new WriteCoalescer());
                 server.fireChannelRead(channel);
-                StreamCounter.install(channel);
+                streams.add(channel);
+                // One buffer in each pass of the loop, so that little input waits in the throttle.
+                channel.config()
+                        .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+                        .maxMessagesPerRead(1);
             } else {
                 json.accept(channel);
             }

@@ -2,6 +2,7 @@ package org.consort.etcd;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,6 +105,11 @@ final class Routes {
                 .schedule(() -> call.run(() -> checkLongCall(route, call)), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         call.whenEnded(() -> timer.cancel(false));
         return new AdmittedCall<>(call, store, entry, route);
+    }
+
+    /** Whether the connection from this address has a call in progress that is not under the limits for clients without permissions. */
+    boolean hasPermittedCall(SocketAddress peer) {
+        return limit.hasCalls(peer);
     }
 
     /** A client logs in again only if it is told that its token is invalid. */

@@ -1,5 +1,6 @@
 package org.consort.etcd;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -10,67 +11,143 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the open HTTP/2 streams of a connection towards the {@link BufferLimit}. The limit on calls is not enough: a stream stays on the heap after its
- * call has ended, until the client has read the response and closed its side. Event loop.
+ * Counts the memory of open HTTP/2 streams towards the {@link BufferLimit}. The limit on calls is not enough: a stream stays on the heap after its call
+ * has ended, until the client has read the response and closed its side. Event loop.
  */
-final class StreamCounter extends Http2FrameListenerDecorator {
+final class StreamCounter {
 
     /** The objects of a stream with an unread response, without the values of its headers. */
     static final int STREAM_BYTES = 2560;
 
-    private final Http2Connection connection;
-    private final Http2Connection.PropertyKey counted;
+    /** The objects in which gRPC keeps a DATA frame. */
+    private static final int FRAME_BYTES = 96;
 
-    private StreamCounter(Http2ConnectionHandler grpc) {
-        super(grpc.decoder().frameListener());
-        this.connection = grpc.connection();
-        this.counted = connection.newKey();
-    }
+    /** gRPC copies smaller frames into arrays of its own. Larger ones stay in the connection's buffers, which are counted already. */
+    private static final int SMALL_FRAME_BYTES = 1024;
+
+    private static final int MESSAGE_PREFIX_BYTES = 5;
+
+    private @Nullable Usage starting;
 
     /** Call this after gRPC has got the connection, and before it gets any bytes. */
-    static void install(Channel channel) {
+    void add(Channel channel) {
         Http2ConnectionHandler grpc = channel.pipeline().get(Http2ConnectionHandler.class);
         if (grpc == null) {
             // The connection has been closed, or gRPC has refused it because the server is stopping.
             var unused = channel.close();
             return;
         }
-        StreamCounter counter = new StreamCounter(grpc);
-        grpc.decoder().frameListener(counter);
+        Http2Connection.PropertyKey key = grpc.connection().newKey();
+        grpc.decoder().frameListener(new Listener(grpc, key));
         grpc.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                Integer bytes = stream.removeProperty(counter.counted);
-                if (bytes != null) {
-                    BufferLimit.count(channel, -bytes);
+                Usage usage = stream.removeProperty(key);
+                if (usage != null) {
+                    usage.close();
                 }
             }
         });
     }
 
-    @Override
-    public void onHeadersRead(
-            ChannelHandlerContext context,
-            int streamId,
-            Http2Headers headers,
-            int dependency,
-            short weight,
-            boolean exclusive,
-            int padding,
-            boolean endOfStream)
-            throws Http2Exception {
-        Http2Stream stream = connection.stream(streamId);
-        if (stream != null && stream.getProperty(counted) == null) {
-            // A stream keeps some of its headers, such as the token and the authority.
+    /** The stream of the call that is starting. With a direct executor, gRPC starts a call while it reads the headers. */
+    Usage starting() {
+        return Objects.requireNonNull(starting, "gRPC is not reading headers");
+    }
+
+    /** The memory of one stream. */
+    static final class Usage {
+
+        private final Channel channel;
+        private final int streamBytes;
+
+        /** What the client has sent, and the call has not got yet. */
+        private long undeliveredBytes;
+
+        /** The memory of the frames that contain it. */
+        private long frameBytes;
+
+        private Usage(Channel channel, Http2Headers headers) {
             int bytes = STREAM_BYTES;
             for (Map.Entry<CharSequence, CharSequence> header : headers) {
-                bytes += header.getValue().length();
+                // A stream keeps some of its headers as strings, such as the token and the authority.
+                bytes += Character.BYTES * header.getValue().length();
             }
-            stream.setProperty(counted, bytes);
-            BufferLimit.count(context.channel(), bytes);
+            this.channel = channel;
+            this.streamBytes = bytes;
+            BufferLimit.count(channel, bytes);
         }
-        super.onHeadersRead(context, streamId, headers, dependency, weight, exclusive, padding, endOfStream);
+
+        /** The call has got a message. Releases that message's share of the frames. */
+        void delivered(int messageBytes) {
+            long left = undeliveredBytes - MESSAGE_PREFIX_BYTES - messageBytes;
+            setFrameBytes(left > 0 ? frameBytes * left / undeliveredBytes : 0);
+            undeliveredBytes = left;
+        }
+
+        private void received(int bytes) {
+            undeliveredBytes += bytes;
+            setFrameBytes(frameBytes + FRAME_BYTES + (bytes < SMALL_FRAME_BYTES ? bytes : 0));
+        }
+
+        private void close() {
+            setFrameBytes(0);
+            BufferLimit.count(channel, -streamBytes);
+        }
+
+        private void setFrameBytes(long bytes) {
+            BufferLimit.count(channel, bytes - frameBytes);
+            frameBytes = bytes;
+        }
+    }
+
+    private final class Listener extends Http2FrameListenerDecorator {
+
+        private final Http2Connection connection;
+        private final Http2Connection.PropertyKey key;
+
+        Listener(Http2ConnectionHandler grpc, Http2Connection.PropertyKey key) {
+            super(grpc.decoder().frameListener());
+            this.connection = grpc.connection();
+            this.key = key;
+        }
+
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext context,
+                int streamId,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean endOfStream)
+                throws Http2Exception {
+            Http2Stream stream = connection.stream(streamId);
+            if (stream.getProperty(key) == null) {
+                stream.setProperty(key, new Usage(context.channel(), headers));
+            }
+            starting = stream.getProperty(key);
+            try {
+                super.onHeadersRead(context, streamId, headers, dependency, weight, exclusive, padding, endOfStream);
+            } finally {
+                starting = null;
+            }
+        }
+
+        @Override
+        public int onDataRead(
+                ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean endOfStream)
+                throws Http2Exception {
+            Usage usage = connection.stream(streamId).getProperty(key);
+            if (usage != null) {
+                usage.received(data.readableBytes());
+            }
+            return super.onDataRead(context, streamId, data, padding, endOfStream);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package org.consort.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -327,6 +329,23 @@ class PortTest extends ThreeServers {
                     assertThrows(StatusRuntimeException.class, first::next)
                             .getStatus()
                             .getCode());
+        }
+    }
+
+    @Test
+    void the_frames_of_a_request_count_towards_the_buffer_limit_until_it_is_complete() throws IOException {
+        EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "4"));
+        WatchRequest.Builder watch = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(TestClient.bytes("k".repeat(10_000))));
+        try (FragmentingClient client = new FragmentingClient(server, "etcdserverpb.Watch/Watch")) {
+            // Each byte is a frame, and counts as about a hundred bytes.
+            for (int i = 0; i < 10; i++) {
+                client.call(watch.build());
+            }
+
+            watch.getCreateRequestBuilder().setKey(TestClient.bytes("k".repeat(100_000)));
+            IOException closed = assertThrows(IOException.class, () -> client.call(watch.build()));
+            assertFalse(closed instanceof SocketTimeoutException);
         }
     }
 

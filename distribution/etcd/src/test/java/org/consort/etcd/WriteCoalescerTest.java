@@ -71,7 +71,7 @@ class WriteCoalescerTest {
 
     @Test
     void tiny_writes_count_towards_the_buffer_limit_until_they_are_sent() {
-        new BufferLimit(4 << 20, warning -> {}).add(channel);
+        new BufferLimit(4 << 20, peer -> true, warning -> {}).add(channel);
         for (int i = 0; i < 10_000; i++) {
             var unused = write("four");
             channel.flush();
