@@ -3,6 +3,7 @@ package org.consort.host.storage;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.runtime.FileLostException;
@@ -64,11 +65,12 @@ public final class EpochLog {
     /** Why the last write failed; empty if it succeeded. */
     private String writeError = "";
 
-    /** Which file was lost; empty again when a later snapshot is stable. */
-    private String loss = "";
+    /** Why records don't count: a file was lost, or the first snapshot has failed. Empty again when a later snapshot is stable. */
+    private String snapshotError = "";
 
-    /** The directory, the executor that writes to it, and the owner of the log. */
-    public record LogFolder(Disk disk, TaskExecutor executor, long segmentBytes, LogOwner owner) {}
+    /** The directory, the executor that writes to it, the owner of the log, and the highest number that an epoch log has had. */
+    public record LogFolder(
+            Disk disk, TaskExecutor executor, long segmentBytes, LogOwner owner, AtomicLong lastEpochLog) {}
 
     public EpochLog(long generation, LogFolder folder, Owner owner) {
         this.owner = owner;
@@ -76,7 +78,7 @@ public final class EpochLog {
         this.executor = folder.executor();
         this.generation = generation;
         this.open = new RecordBatch(generation);
-        this.writer = new SegmentWriter(folder.disk(), folder.segmentBytes());
+        this.writer = new SegmentWriter(folder.disk(), folder.segmentBytes(), folder.lastEpochLog());
     }
 
     /**
@@ -120,7 +122,7 @@ public final class EpochLog {
 
     /** Why the disk fails; empty if it does not. */
     public String error() {
-        return writeError.isEmpty() ? loss : writeError;
+        return writeError.isEmpty() ? snapshotError : writeError;
     }
 
     /** The snapshot of this generation is stable. From the first one on, all stable records count. */
@@ -131,6 +133,13 @@ public final class EpochLog {
             setErrors(writeError, "");
         }
         tell();
+    }
+
+    /** A snapshot could not be saved. The disk counts as failing if the log has no earlier one, because it then confirms nothing. */
+    void snapshotFailed(Throwable e) {
+        if (!begun) {
+            setErrors(writeError, "a snapshot can't be saved: " + describe(e));
+        }
     }
 
     public boolean hasBegun() {
@@ -259,7 +268,7 @@ public final class EpochLog {
         if (e instanceof FileLostException) {
             lost(e);
         }
-        setErrors(describe(e), loss);
+        setErrors(describe(e), snapshotError);
     }
 
     /** Nothing counts until there is another snapshot. */
@@ -284,7 +293,7 @@ public final class EpochLog {
         spare = batch.length() <= SPARE_BYTES ? batch : null;
         stable = underWay;
         underWay = -1;
-        setErrors("", loss);
+        setErrors("", snapshotError);
         tell();
         if (!waiting.isEmpty() || stable < asked) {
             go();
@@ -295,13 +304,13 @@ public final class EpochLog {
     }
 
     /** Notifies the owner if the disk begins to fail, or works again. */
-    private void setErrors(String newWriteError, String newLoss) {
+    private void setErrors(String newWriteError, String newSnapshotError) {
         if (closed) {
             return;
         }
         boolean worked = error().isEmpty();
         writeError = newWriteError;
-        loss = newLoss;
+        snapshotError = newSnapshotError;
         if (worked != error().isEmpty()) {
             owner.diskFails(this, error());
         }

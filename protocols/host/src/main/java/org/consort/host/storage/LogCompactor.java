@@ -150,6 +150,7 @@ final class LogCompactor {
         again = true;
         notBeforeNanos = context.now() + RETRY_NANOS;
         LOG.warn("CONSORT-H406 group={} a snapshot can't be saved, retrying: {}", context.name(), e.toString());
+        epochLog.snapshotFailed(e);
     }
 
     /** Writes nothing more. */

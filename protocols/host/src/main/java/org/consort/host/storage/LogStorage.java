@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Group;
 import org.consort.host.context.MemberContext;
 import org.consort.host.log.GroupSnapshot;
@@ -46,7 +47,11 @@ public final class LogStorage implements EpochLog.Owner {
         this.disk =
                 new TimedDisk(context.disk(), context::now, context.counters().fsyncs());
         this.folder = new EpochLog.LogFolder(
-                disk, context.executors().storage(), context.settings().bounds().storageSegmentBytes(), owner());
+                disk,
+                context.executors().storage(),
+                context.settings().bounds().storageSegmentBytes(),
+                owner(),
+                new AtomicLong());
     }
 
     public Disk disk() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.FileLostException;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class SegmentWriter {
     private final Disk disk;
     private long epochLog;
     private final long limitBytes;
+    private final AtomicLong lastEpochLog;
 
     /** The segments of this generation that have stable batches. A compaction may delete those of earlier generations at any time. */
     private final List<String> stableFiles = new ArrayList<>();
@@ -31,13 +33,15 @@ public final class SegmentWriter {
     private @Nullable ByteBuffer unproven;
 
     /**
-     * Writes a new epoch log, with the next number that no file has.
+     * Writes a new epoch log, with the next number that no file and no other writer has.
      *
      * @param limitBytes length after which the next segment is begun
+     * @param lastEpochLog the highest number that a writer of this disk has used. Its files may have been deleted, or it may have none yet
      */
-    public SegmentWriter(Disk disk, long limitBytes) {
+    public SegmentWriter(Disk disk, long limitBytes, AtomicLong lastEpochLog) {
         this.disk = disk;
         this.limitBytes = limitBytes;
+        this.lastEpochLog = lastEpochLog;
     }
 
     /**
@@ -46,6 +50,7 @@ public final class SegmentWriter {
      */
     public void goOnBehind(EpochLogFiles files) {
         epochLog = files.epochLog();
+        lastEpochLog.accumulateAndGet(epochLog, Math::max);
         segment = files.lastSegment();
         number = files.lastBatch();
         unproven = files.lastBatchBytes();
@@ -146,7 +151,8 @@ public final class SegmentWriter {
 
     private void begin(long next) throws IOException {
         if (epochLog == 0) {
-            epochLog = LogFiles.lastEpochLog(disk) + 1;
+            epochLog = Math.max(lastEpochLog.get(), LogFiles.lastEpochLog(disk)) + 1;
+            lastEpochLog.set(epochLog);
         }
         segment++;
         LogFileName name = new LogFileName(epochLog, next, segment);

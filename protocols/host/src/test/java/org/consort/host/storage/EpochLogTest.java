@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.metrics.GroupCounters;
 import org.consort.host.metrics.TimedDisk;
 import org.consort.host.runtime.Disk;
@@ -38,6 +39,7 @@ class EpochLogTest implements EpochLog.Owner {
     private boolean throwsError;
     private Path folder;
     private JvmDisk disk;
+    private EpochLog.LogFolder logs;
     private EpochLog log;
 
     @BeforeEach
@@ -54,7 +56,8 @@ class EpochLogTest implements EpochLog.Owner {
             public void close() {}
         };
         Disk failing = new TimedDisk(disk, this::readClock, new GroupCounters().fsyncs());
-        log = new EpochLog(1, new EpochLog.LogFolder(failing, executor, 1, new LogOwner("main", "a")), this);
+        logs = new EpochLog.LogFolder(failing, executor, 1, new LogOwner("main", "a"), new AtomicLong());
+        log = new EpochLog(1, logs, this);
         log.begins(0);
     }
 
@@ -217,6 +220,35 @@ class EpochLogTest implements EpochLog.Owner {
         log.tick(TimeUnit.SECONDS.toNanos(1));
         log.tick(TimeUnit.SECONDS.toNanos(2));
         runStorageThread();
+        assertEquals(List.of(reports.get(0), ""), reports);
+    }
+
+    @Test
+    void the_next_epoch_does_not_take_the_number_of_a_log_whose_files_were_deleted() throws IOException {
+        sync(1);
+        runStorageThread();
+        Files.delete(folder.resolve("000001-000001-000001.log"));
+        log.close();
+
+        log = new EpochLog(1, logs, this);
+        sync(2);
+        runStorageThread();
+
+        assertEquals(2, log.number());
+    }
+
+    @Test
+    void a_snapshot_that_fails_is_reported_only_if_the_log_needs_it_to_confirm_records() throws IOException {
+        log.snapshotFailed(new IOException("no space"));
+        assertEquals(List.of(), reports);
+
+        log = new EpochLog(1, logs, this);
+        sync(1);
+        log.snapshotFailed(new IOException("no space"));
+        runStorageThread();
+        assertEquals(List.of("a snapshot can't be saved: no space"), reports);
+
+        publishSnapshot();
         assertEquals(List.of(reports.get(0), ""), reports);
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.JvmDisk;
 import org.consort.spi.Frame;
@@ -30,7 +31,7 @@ class LogFilesTest {
     @BeforeEach
     void open() throws IOException {
         disk = new JvmDisk(folder);
-        writer = new SegmentWriter(disk, 1 << 20);
+        writer = new SegmentWriter(disk, 1 << 20, new AtomicLong());
         SnapshotFile snapshot = new SnapshotFile(disk, 1, 1);
         snapshot.write(false, out -> out.write(new byte[] {1, 2, 3}));
         snapshot.publish();
@@ -173,7 +174,7 @@ class LogFilesTest {
         publish();
         EpochLogFiles files = LogFiles.read(disk).get(0);
         writer.close();
-        writer = new SegmentWriter(disk, 1 << 20);
+        writer = new SegmentWriter(disk, 1 << 20, new AtomicLong());
         writer.goOnBehind(files);
         write(1, "c");
 
