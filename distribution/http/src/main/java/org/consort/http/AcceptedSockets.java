@@ -16,18 +16,34 @@ final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle
 
     private static final long ACCEPTOR_MILLIS = 200;
 
-    private final ServerConnector connector;
     private final Set<SelectableChannel> open = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isStopped;
 
-    private AcceptedSockets(ServerConnector connector) {
-        this.connector = connector;
-    }
+    private AcceptedSockets() {}
 
     /** Watches a connector that has not started yet. */
     static void install(ServerConnector connector) {
-        connector.getSelectorManager().addEventListener(new AcceptedSockets(connector));
+        connector.getSelectorManager().addEventListener(new AcceptedSockets());
+        connector.addEventListener(new LifeCycle.Listener() {
+            @Override
+            public void lifeCycleStopping(LifeCycle stopping) {
+                stopAcceptor(connector);
+            }
+        });
+    }
+
+    /**
+     * Lets the acceptor hand over its last socket. Jetty would interrupt it, and the JDK loses a socket that an interrupted thread has just accepted:
+     * {@code accept} throws, and nobody has the descriptor.
+     */
+    private static void stopAcceptor(ServerConnector connector) {
+        connector.close();
+        try {
+            connector.join(ACCEPTOR_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
@@ -51,16 +67,6 @@ final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle
     @Override
     public void lifeCycleStarting(LifeCycle selectors) {
         isStopped = false;
-    }
-
-    /** The port is closed by now, but the acceptor may still hold a socket. Once the selectors have stopped, it would lose that socket unseen. */
-    @Override
-    public void lifeCycleStopping(LifeCycle selectors) {
-        try {
-            connector.join(ACCEPTOR_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override

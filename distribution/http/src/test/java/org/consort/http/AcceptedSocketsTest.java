@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.channels.SelectableChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.server.ServerConnector;
@@ -40,6 +42,32 @@ class AcceptedSocketsTest {
             stopped.complete(true);
             server.stop();
         }
+    }
+
+    @Test
+    void the_acceptor_gets_time_to_end_before_it_is_interrupted() throws Exception {
+        List<String> steps = new ArrayList<>();
+        var server = new org.eclipse.jetty.server.Server();
+        ServerConnector connector = new ServerConnector(server, 1, 1) {
+            @Override
+            public void join(long millis) {
+                steps.add(isOpen() ? "wait while the port is open" : "wait");
+            }
+
+            @Override
+            protected void interruptAcceptors() {
+                steps.add("interrupt");
+                super.interruptAcceptors();
+            }
+        };
+        connector.setHost(InetAddress.getLoopbackAddress().getHostAddress());
+        server.addConnector(connector);
+        AcceptedSockets.install(connector);
+        server.start();
+
+        server.stop();
+
+        assertEquals(List.of("wait", "interrupt"), steps);
     }
 
     private static int read(Socket client) throws IOException {
