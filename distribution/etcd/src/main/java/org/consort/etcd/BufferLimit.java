@@ -25,6 +25,7 @@ final class BufferLimit {
     private final Predicate<SocketAddress> hasPermissions;
     private final Consumer<String> warn;
     private final Set<Allocator> connections = new HashSet<>();
+    private final ReadThrottle throttle = new ReadThrottle();
     private long total;
 
     /** @param hasPermissions whether the connection from an address has a call with permissions */
@@ -32,6 +33,11 @@ final class BufferLimit {
         this.limit = limit;
         this.hasPermissions = hasPermissions;
         this.warn = warn;
+    }
+
+    /** The handler that must precede gRPC in each connection. */
+    ReadThrottle throttle() {
+        return throttle;
     }
 
     /** Counts the buffers that a connection allocates from now on. */
@@ -45,7 +51,7 @@ final class BufferLimit {
     /** Counts other memory of a connection, or releases it if the number is negative. Does nothing before {@link #add}. */
     static void count(Channel channel, long bytes) {
         if (channel.alloc() instanceof Allocator connection) {
-            connection.count(bytes);
+            connection.countObjects(bytes);
         }
     }
 
@@ -72,6 +78,8 @@ final class BufferLimit {
         Allocator largest =
                 Collections.max(areMost ? anonymous : connections, Comparator.comparingLong(each -> each.bytes));
         remove(largest);
+        throttle.discard(largest.channel);
+        throttle.addUnfreed(largest.bytes);
         warn.accept("closing the connection of " + largest.channel.remoteAddress() + ", which holds "
                 + (largest.bytes >> 10)
                 + " KiB in open streams, incomplete requests or unread responses. All connections together may hold "
@@ -88,6 +96,12 @@ final class BufferLimit {
 
         Allocator(Channel channel) {
             this.channel = channel;
+        }
+
+        private void countObjects(long more) {
+            count(more);
+            // Queued tasks may still refer to a stream that is closed.
+            throttle.addUnfreed(Math.max(0, -more));
         }
 
         private void count(long more) {

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -51,7 +50,6 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     private final int limit;
     private final BufferLimit buffers;
     private final StreamCounter streams = new StreamCounter();
-    private final ReadThrottle throttle = new ReadThrottle();
     private final Consumer<Channel> json;
     private final Map<List<SocketAddress>, String> commonNames = new HashMap<>();
     private final Set<Channel> connections = new HashSet<>();
@@ -165,13 +163,9 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
             Channel channel = context.channel();
             if (received.getInt(0) == PREFACE) {
                 rememberCertificate(channel);
-                channel.pipeline().addLast(throttle, new WriteCoalescer());
+                channel.pipeline().addLast(buffers.throttle(), new WriteCoalescer());
                 server.fireChannelRead(channel);
                 streams.add(channel);
-                // One buffer in each pass of the loop, so that little input waits in the throttle.
-                channel.config()
-                        .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
-                        .maxMessagesPerRead(1);
             } else {
                 json.accept(channel);
             }

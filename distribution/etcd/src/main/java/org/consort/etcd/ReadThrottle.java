@@ -1,60 +1,94 @@
 package org.consort.etcd;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Lets the event loop run its tasks after every few kilobytes of input. Without this, the loop reads all connections before it runs a task. A stream takes
- * a hundred times as much memory as its frames, and only tasks release it: they send responses and close connections. One instance serves all
+ * Holds input back until the event loop has run its tasks. The loop reads all connections before it runs a task, and only tasks free the memory of closed
+ * streams and connections. The {@link BufferLimit} no longer counts that memory, so one pass could fill the heap with it. One instance serves all
  * connections of a loop. Event loop.
  */
 @ChannelHandler.Sharable
 final class ReadThrottle extends ChannelInboundHandlerAdapter {
 
-    static final int BURST_BYTES = 16 << 10;
+    static final int UNFREED_LIMIT_BYTES = 4 << 20;
+
+    private static final AttributeKey<Boolean> DISCARDS = AttributeKey.valueOf(ReadThrottle.class, "discards");
 
     private record Input(ChannelHandlerContext context, ByteBuf bytes) {}
 
-    /** A task is scheduled while this is not empty. The buffers count towards the {@link BufferLimit}. */
+    /** These buffers count towards the limit. */
     private final Deque<Input> waiting = new ArrayDeque<>();
 
-    private int passedBytes;
+    private long unfreedBytes;
+    private boolean isScheduled;
+
+    /** Adds memory that the queued tasks will free. */
+    void addUnfreed(long bytes) {
+        unfreedBytes += bytes;
+    }
+
+    /** Drops the waiting and the future input of a connection that is about to be closed. */
+    void discard(Channel channel) {
+        channel.attr(DISCARDS).set(true);
+        waiting.removeIf(input -> {
+            boolean matches = input.context().channel() == channel;
+            if (matches) {
+                input.bytes().release();
+            }
+            return matches;
+        });
+    }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        Input input = new Input(context, (ByteBuf) message);
-        if (!waiting.isEmpty()) {
-            waiting.add(input);
-        } else if (passedBytes < BURST_BYTES) {
-            pass(input);
+        ByteBuf bytes = (ByteBuf) message;
+        if (context.channel().hasAttr(DISCARDS)) {
+            bytes.release();
+        } else if (waiting.isEmpty() && unfreedBytes < UNFREED_LIMIT_BYTES) {
+            context.fireChannelRead(bytes);
         } else {
-            context.executor().execute(this::resume);
-            waiting.add(input);
+            waiting.add(new Input(context, bytes));
+            // Read no more from this connection in this pass.
+            context.channel().config().setAutoRead(false);
+            schedule(context.executor());
         }
     }
 
-    private void resume() {
-        passedBytes = 0;
-        while (!waiting.isEmpty() && passedBytes < BURST_BYTES) {
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        context.channel().config().setAutoRead(true);
+        context.fireChannelReadComplete();
+    }
+
+    private void schedule(EventExecutor loop) {
+        if (!isScheduled) {
+            loop.execute(() -> resume(loop));
+            isScheduled = true;
+        }
+    }
+
+    private void resume(EventExecutor loop) {
+        isScheduled = false;
+        unfreedBytes = 0;
+        while (!waiting.isEmpty() && unfreedBytes < UNFREED_LIMIT_BYTES) {
             Input input = waiting.remove();
             if (input.context().channel().isOpen()) {
-                pass(input);
+                input.context().fireChannelRead(input.bytes());
                 input.context().fireChannelReadComplete();
             } else {
                 input.bytes().release();
             }
         }
         if (!waiting.isEmpty()) {
-            waiting.element().context().executor().execute(this::resume);
+            schedule(loop);
         }
-    }
-
-    private void pass(Input input) {
-        passedBytes += input.bytes().readableBytes();
-        input.context().fireChannelRead(input.bytes());
     }
 }

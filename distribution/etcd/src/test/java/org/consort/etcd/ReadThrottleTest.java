@@ -1,6 +1,7 @@
 package org.consort.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -16,36 +17,65 @@ import org.junit.jupiter.api.Test;
 
 class ReadThrottleTest {
 
+    private final ReadThrottle throttle = new ReadThrottle();
     private final List<String> events = new ArrayList<>();
 
     @Test
-    void tasks_run_between_bursts_and_input_keeps_its_order() {
-        read(3, channel -> events.add("task"));
+    void input_passes_at_once_while_little_memory_waits_for_tasks() {
+        read(1, channel -> later(channel, () -> events.add("task")));
+
+        assertEquals(List.of("0", "1", "2", "task", "task", "task"), events);
+    }
+
+    @Test
+    void tasks_run_first_if_they_will_free_much_memory() {
+        read(ReadThrottle.UNFREED_LIMIT_BYTES, channel -> later(channel, () -> events.add("task")));
 
         assertEquals(List.of("0", "task", "1", "task", "2", "task"), events);
     }
 
     @Test
-    void the_waiting_input_of_a_closed_connection_is_released() {
-        List<ByteBuf> buffers = read(3, channel -> channel.unsafe().close(channel.voidPromise()));
+    void the_waiting_input_of_a_closed_connection_is_dropped() {
+        read(
+                ReadThrottle.UNFREED_LIMIT_BYTES,
+                channel -> later(channel, () -> channel.unsafe().close(channel.voidPromise())));
 
         assertEquals(List.of("0"), events);
-        assertEquals(List.of(0, 0, 0), buffers.stream().map(ByteBuf::refCnt).toList());
     }
 
-    /** Reads some bursts at once. Each burst that passes schedules the task. */
-    private List<ByteBuf> read(int bursts, Consumer<Channel> task) {
-        EmbeddedChannel channel = new EmbeddedChannel(new ReadThrottle(), new SimpleChannelInboundHandler<ByteBuf>() {
+    @Test
+    void waiting_input_can_be_discarded() {
+        read(ReadThrottle.UNFREED_LIMIT_BYTES, channel -> later(channel, () -> throttle.discard(channel)));
+
+        assertEquals(List.of("0"), events);
+    }
+
+    @Test
+    void future_input_can_be_discarded() {
+        read(1, throttle::discard);
+
+        assertEquals(List.of("0"), events);
+    }
+
+    /** Reads three buffers in one pass. Each one that gets through leaves some memory for tasks to free, and has another effect. */
+    private void read(int unfreedBytes, Consumer<Channel> effect) {
+        EmbeddedChannel channel = new EmbeddedChannel(throttle, new SimpleChannelInboundHandler<ByteBuf>() {
             @Override
             protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
                 events.add(String.valueOf(bytes.readByte()));
-                context.executor().execute(() -> task.accept(context.channel()));
+                throttle.addUnfreed(unfreedBytes);
+                effect.accept(context.channel());
             }
         });
-        List<ByteBuf> buffers = IntStream.range(0, bursts)
-                .mapToObj(i -> Unpooled.buffer().writeByte(i).writeZero(ReadThrottle.BURST_BYTES))
+        List<ByteBuf> buffers = IntStream.range(0, 3)
+                .mapToObj(i -> Unpooled.buffer().writeByte(i))
                 .toList();
         channel.writeInbound(buffers.toArray());
-        return buffers;
+        assertEquals(List.of(0, 0, 0), buffers.stream().map(ByteBuf::refCnt).toList());
+        assertTrue(channel.config().isAutoRead());
+    }
+
+    private static void later(Channel channel, Runnable task) {
+        channel.eventLoop().execute(task);
     }
 }
