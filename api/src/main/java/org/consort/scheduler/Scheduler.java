@@ -13,6 +13,9 @@ import org.consort.RejectedException;
  * {@code org.consort.scheduler-NAME.cfg}. All members give the same answers. No method blocks. A future that fails does so with a
  * {@link ConsortException}, which says whether anything was done. A {@link RejectedException} has a {@link SchedulerError}.
  * Methods throw {@link IllegalArgumentException} if an id is not {@linkplain JobSpec#checkId valid}.
+ *
+ * <p>The service is registered before the node has joined its group. Until {@link org.consort.Group#joined} completes, requests fail with
+ * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  */
 public interface Scheduler {
 

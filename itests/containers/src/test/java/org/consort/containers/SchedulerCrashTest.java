@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -43,13 +44,17 @@ class SchedulerCrashTest {
     private Path folder;
 
     private final Random random = new Random(SEED);
+    private final List<CompletableFuture<Void>> clients = new ArrayList<>();
     private List<TestHome> homes = List.of();
+    private volatile boolean stopping;
 
     @AfterEach
     void stopAll() throws Exception {
+        stopping = true;
         for (TestHome home : homes.subList(0, Math.min(3, homes.size()))) {
             home.run("stop", "--force");
         }
+        awaitClients();
     }
 
     @Test
@@ -72,20 +77,25 @@ class SchedulerCrashTest {
             witness.add(Jars.schedulerLoad(folder));
             witness.awaitService("org.consort.scheduler.Scheduler", "(consort.group=test)");
             witness.awaitService("org.consort.database.Database", "(consort.group=test)");
+            // The services are registered before the witness has joined, and the first jobs begin sooner than it joins.
+            witness.awaitMembers(homes.size());
             ask(witness, "watch");
 
-            List<CompletableFuture<Void>> clients = new ArrayList<>();
             for (int client = 0; client < 3; client++) {
                 clients.add(submitAll(client));
             }
             killSome(witness);
-            for (CompletableFuture<Void> client : clients) {
-                client.get(Await.LONG.toSeconds() * 10, TimeUnit.SECONDS);
-            }
+            awaitClients();
             for (int ended = 0; ended < JOBS; ended += STEP) {
                 awaitEnded(witness, Math.min(JOBS, ended + STEP));
             }
             check(witness);
+        }
+    }
+
+    private void awaitClients() throws Exception {
+        for (CompletableFuture<Void> client : clients) {
+            client.get(Await.LONG.toSeconds() * 10, TimeUnit.SECONDS);
         }
     }
 
@@ -98,7 +108,7 @@ class SchedulerCrashTest {
         // Not in the common pool: on JDK 25 it may have one thread only, which Process.onExit needs.
         return CompletableFuture.runAsync(
                 () -> {
-                    for (int at = client; !open.isEmpty(); at++) {
+                    for (int at = client; !open.isEmpty() && !stopping; at++) {
                         open.removeAll(submit(homes.get(at % 3), open));
                     }
                 },
@@ -137,8 +147,9 @@ class SchedulerCrashTest {
                 int some = more;
                 Await.until("more than " + some + " jobs have begun", () -> begun().size() > some, witness::log);
             }
+            Collection<String> jobs = ask(witness, "jobs").values();
             List<TestHome> busy = homes.stream()
-                    .filter(home -> ask(witness, "jobs").values().stream()
+                    .filter(home -> jobs.stream()
                             .anyMatch(job -> job.startsWith("RUNNING") && job.endsWith(" at " + home.name())))
                     .toList();
             TestHome victim = busy.isEmpty() ? homes.get(random.nextInt(3)) : busy.get(random.nextInt(busy.size()));

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The scheduler of a group at this node. There is one for each configuration of the factory PID {@code org.consort.scheduler}, and none without.
- * While this node is in the group, the scheduler is open, and registered as a service with the property {@code consort.group}.
+ * While the {@link Group} is a service, the scheduler is open, and registered as a service with the property {@code consort.group}.
  */
 @Component(
         service = {},
