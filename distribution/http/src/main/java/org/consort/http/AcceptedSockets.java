@@ -35,7 +35,8 @@ final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle
 
     /**
      * Lets the acceptor hand over its last socket. Jetty would interrupt it, and the JDK loses a socket that an interrupted thread has just accepted:
-     * {@code accept} throws, and nobody has the descriptor.
+     * {@code accept} throws, and nobody has the descriptor. Also, if the connector starts again at once, an acceptor that is still running closes the new
+     * port. The wait often takes its full time, because Jetty joins a pooled thread, which does not end.
      */
     private static void stopAcceptor(ServerConnector connector) {
         connector.close();
