@@ -14,7 +14,7 @@ import org.consort.RejectedException;
  * {@link ConsortException}, which says whether anything was done. A {@link RejectedException} has a {@link SchedulerError}.
  * Methods throw {@link IllegalArgumentException} if an id is not {@linkplain JobSpec#checkId valid}.
  *
- * <p>The service is registered before the node has joined its group. Until {@link org.consort.Group#joined} completes, requests fail with
+ * <p>The service is registered before the node has joined its group. Until {@link org.consort.Group#joined} completes, requests may fail with
  * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  */
 public interface Scheduler {
