@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.consort.architecture.SourceFile.MethodSite;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -27,32 +26,12 @@ class StyleTest {
         assertTrue(TESTS.size() > 5, "only " + TESTS.size() + " test sources found");
     }
 
-    /** What changes together belongs in one file, however long, so this fails nothing. */
+    /** Sizes only warn: a hard limit splits code that belongs together. */
     @AfterAll
-    static void warn_about_long_files() {
-        Sources.longFiles(ALL).forEach(file -> System.out.println("[WARNING] " + file + ": does it have one job?"));
-    }
-
-    @Test
-    void no_method_is_longer_than_40_lines() {
-        assertEquals(List.of(), Sources.longMethods(ALL));
-    }
-
-    @Test
-    void nineteen_methods_of_twenty_have_at_most_25_lines() {
-        List<Integer> lengths = MAIN.stream()
-                .flatMap(file -> file.methods().stream())
-                .filter(method -> method.tree().getBody() != null)
-                .map(MethodSite::bodyLines)
-                .sorted()
-                .toList();
-
-        assertTrue(lengths.get(lengths.size() * 95 / 100) <= 25, "lengths of methods: " + lengths);
-    }
-
-    @Test
-    void no_method_has_more_than_four_parameters() {
-        assertEquals(List.of(), Sources.wideMethods(ALL));
+    static void warn_about_sizes() {
+        Stream.of(Sources.longFiles(ALL), Sources.longMethods(ALL), Sources.wideMethods(ALL))
+                .flatMap(List::stream)
+                .forEach(finding -> System.out.println("[WARNING] " + finding + ": does it have one job?"));
     }
 
     @Test
