@@ -1,4 +1,4 @@
-"""Clusters of three on the loopback: of etcd, of Consort, and of servers that show what the machine allows."""
+"""Clusters of three on the loopback: of etcd, and of Consort."""
 import json
 import os
 import signal
@@ -6,7 +6,6 @@ import subprocess
 import time
 import urllib.error
 import urllib.request
-import zipfile
 from pathlib import Path
 
 
@@ -105,31 +104,3 @@ class Consort(Cluster):
 
     def pid(self, number):
         return int((self.folder / "abc"[number] / "run/consort.pid").read_text())
-
-
-class UpperBound(Cluster):
-    """Three servers that do less for a put than any store must; see UpperBound.java. They use the libraries of the distribution."""
-    name = "upper bound"
-
-    def __init__(self, folder):
-        super().__init__(folder / "bound", [2679, 22679, 32679])
-        self.processes = []
-
-    def restart(self):
-        base = Path(os.environ["CONSORT"]).parent.parent
-        with zipfile.ZipFile(next(base.rglob("consort-etcd-*.jar"))) as bundle:
-            bundle.extractall(self.folder)
-        path = ":".join(map(str, [*self.folder.glob("lib/*.jar"), *base.rglob("netty-*.jar")]))
-        java = ["java", "-XX:+UseParallelGC", "-Xmn256m", "-XX:+UseTransparentHugePages", "-cp", path]
-        for port in self.ports:
-            ports = [port, *(other for other in self.ports if other != port)]
-            self.processes.append(subprocess.Popen(
-                [*java, Path(__file__).with_name("UpperBound.java"), self.folder, *map(str, ports)],
-                stdin=subprocess.PIPE, stdout=subprocess.PIPE))
-        for process in self.processes:
-            assert b"listening\n" in process.stdout, "a server has not started"
-        for process in self.processes:
-            process.stdin.close()
-
-    def pid(self, number):
-        return self.processes[number].pid
