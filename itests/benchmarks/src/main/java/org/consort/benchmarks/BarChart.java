@@ -6,8 +6,8 @@ import java.util.Locale;
 /** Draws measured values as SVG: a bar for each median, and a line from the least to the most. */
 final class BarChart {
 
-    private static final int WIDTH = 880;
-    private static final int LEFT = 250;
+    private static final int WIDTH = 950;
+    private static final int LEFT = 320;
     private static final int LONGEST = 500;
     private static final int ROW = 26;
     private static final int HEAD = 44;

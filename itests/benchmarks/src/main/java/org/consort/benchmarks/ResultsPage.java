@@ -33,8 +33,9 @@ final class ResultsPage {
             # Performance
 
             These results are for three members that run as processes on one machine, %s.
-            The products ran alternately, under the same conditions. Each bar shows the median of the runs, and its
-            line shows the range. `itests/benchmarks/run page` generates this page from
+            %s
+            Within a batch, the products ran alternately. Each bar shows the median of the runs, and its line shows the
+            range. The option `warm` is the warm-up in milliseconds. `itests/benchmarks/run page` generates this page from
             [performance.txt](performance.txt). To run the benchmarks yourself, see [Benchmarks](benchmarks.md).
 
             ![Medians by product](performance.svg)
@@ -42,10 +43,18 @@ final class ResultsPage {
             ## Summary
 
             The table compares Consort's best median with the best median of any other product. A factor above 1 means
-            that Consort is better.
+            that Consort is better. Rows marked *in the host* count deliveries where the log is applied. Models run there,
+            but applications don't, so the table uses such a row only if the public API was not measured.
 
             | | Consort | best other product | factor |
             |---|---|---|---|
+            """;
+
+    private static final String HEADLINE = """
+
+            **Through its public API, Consort orders %s times as many messages as %s:** %s per second
+            against %s. All members send 1 KiB with `Group.submit` over the ring, and receive with a `GroupListener`.
+            Consort was warmed up for %d s, and JGroups for %d s. Until the JVMs have compiled their code, both are slower.
             """;
 
     private static final String AFTER = """
@@ -188,9 +197,39 @@ final class ResultsPage {
             throw new IllegalArgumentException(
                     results + " has no run of " + TOPICS.get(0).title() + ", or any other that is shown");
         }
-        Files.writeString(folder.resolve("performance.md"), BEFORE.formatted(page.machine) + best + tables + AFTER);
+        Files.writeString(
+                folder.resolve("performance.md"),
+                BEFORE.formatted(page.machine, page.headline()) + best + tables + AFTER);
         Files.writeString(folder.resolve("performance.svg"), BarChart.draw(panels));
         Files.write(folder.resolve("performance.txt"), lines);
+    }
+
+    /** Compares the default stack, as an application uses it, with the fastest JGroups. Empty unless both were measured. */
+    private String headline() {
+        Topic topic = TOPICS.get(0);
+        List<ResultLine> runs = runs(topic);
+        Optional<ResultLine> ours = runs.stream()
+                .filter(run -> bar(run, topic).label().equals(NAMES.get("consort-api")))
+                .findFirst();
+        Optional<ResultLine> theirs = runs.stream()
+                .filter(run -> run.text("peer").startsWith("jgroups-tcp"))
+                .reduce((slower, faster) -> faster);
+        if (ours.isEmpty() || theirs.isEmpty()) {
+            return "";
+        }
+        Bar consort = bar(ours.get(), topic);
+        Bar jgroups = bar(theirs.get(), topic);
+        return HEADLINE.formatted(
+                BarChart.shown(consort.median() / jgroups.median()),
+                jgroups.label(),
+                BarChart.shown(consort.median()),
+                BarChart.shown(jgroups.median()),
+                warmUpSeconds(ours.get()),
+                warmUpSeconds(theirs.get()));
+    }
+
+    private static long warmUpSeconds(ResultLine run) {
+        return Math.round((run.has("warm") ? run.number("warm") : RunPlan.WARM_MILLIS) / 1000.0);
     }
 
     /** What a page says of the machine that it is called on. */
@@ -269,12 +308,19 @@ final class ResultsPage {
     private static Bar bar(ResultLine run, Topic topic) {
         String[] values = run.text(topic.measured()).split("\\[|\\.\\.|]");
         String peer = run.text("peer");
+        String name = run.has("protocol") ? "Consort, " + run.text("protocol") : NAMES.getOrDefault(peer, peer);
         return new Bar(
-                NAMES.getOrDefault(peer, peer) + variant(run) + topic.kind().told(run),
+                name + variant(run) + topic.kind().told(run) + (isInHost(run) ? ", in the host" : ""),
                 peer.startsWith("consort") ? Whose.OURS : LIMITS.contains(peer) ? Whose.LIMIT : Whose.OTHERS,
                 Double.parseDouble(values[1]),
                 Double.parseDouble(values[0]),
                 Double.parseDouble(values[2]));
+    }
+
+    /** Whether a model counts the deliveries. The workloads on a map always use the public API. */
+    private static boolean isInHost(ResultLine run) {
+        return List.of("consort", "consort-quorum").contains(run.text("peer"))
+                && List.of("all", "one", "lat", "fail").contains(run.text("work"));
     }
 
     /** What tells two runs of one product apart. */
@@ -292,7 +338,9 @@ final class ResultsPage {
 
     /** How the best of ours compares with the best of the others; nothing if one of them is missing. */
     private static String compared(Topic topic, List<ResultLine> runs) {
+        boolean hasPublicApi = runs.stream().anyMatch(run -> run.text("peer").equals("consort-api"));
         List<Bar> bars = runs.stream()
+                .filter(run -> !(hasPublicApi && isInHost(run)))
                 .filter(run -> !isAhead(run))
                 .filter(run ->
                         topic.kind() != Kind.SILENCE || topic.kind().told(run).isEmpty())

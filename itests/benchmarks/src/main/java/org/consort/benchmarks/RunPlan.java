@@ -34,6 +34,8 @@ record RunPlan(Product product, Work work, int size, int members, Options option
             "faults",
             "drop",
             "settle");
+    static final int WARM_MILLIS = 5000;
+
     private static final int FAIL_WINDOW = 1 << 16;
     private static final int MOST_MEMBERS = 16;
     private static final int LARGEST = 1 << 20;
@@ -74,7 +76,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     }
 
     long warmNanos() {
-        return options.number("warm", work == Work.FAIL ? 3000 : 5000) * 1_000_000;
+        return options.number("warm", work == Work.FAIL ? 3000 : WARM_MILLIS) * 1_000_000;
     }
 
     long measuredNanos() {

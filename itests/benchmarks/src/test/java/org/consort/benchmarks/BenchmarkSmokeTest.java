@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The harness works, and so does Consort over real sockets between processes. No figure is asked for: the machine may be busy. */
+@Tag("full")
 class BenchmarkSmokeTest {
 
     private static final String SMALL = "jvm=-Xms96m,-Xmx96m,-XX:+UseSerialGC";

@@ -1,8 +1,10 @@
 package org.consort.benchmarks;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class LargeJoinTest {
 
     /**

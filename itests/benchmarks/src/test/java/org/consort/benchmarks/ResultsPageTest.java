@@ -36,14 +36,18 @@ class ResultsPageTest {
         String page = Files.readString(folder.resolve("performance.md"));
         String picture = Files.readString(folder.resolve("performance.svg"));
         assertTrue(page.contains("one machine, 2 cores, of the test."), page);
-        assertTrue(page.contains("| Consort, ring | 1,000 | 900 … 1,100 | 2.00 | 40.0 | 3.10 | 3 |"), page);
+        assertTrue(
+                page.contains("| Consort, ring, in the host | 1,000 | 900 … 1,100 | 2.00 | 40.0 | 3.10 | 3 |"), page);
         assertTrue(page.contains("| Aeron Cluster | 200 | 200 … 200 | 9.00 |  |  | 1 | `window=256` |"), page);
-        assertTrue(page.contains("| 1,000 (Consort, ring) | 200 (Aeron Cluster) | **5.0** |"), page);
-        assertTrue(page.contains("| 60.0 (Consort, quorum, from the leader) | 150 (Aeron Cluster) | **2.5** |"), page);
+        assertTrue(page.contains("| 1,000 (Consort, ring, in the host) | 200 (Aeron Cluster) | **5.0** |"), page);
+        assertTrue(
+                page.contains(
+                        "| 60.0 (Consort, quorum, from the leader, in the host) | 150 (Aeron Cluster) | **2.5** |"),
+                page);
         assertTrue(page.contains("| Netty alone, round trip | 33.0"), page);
-        assertTrue(page.contains("| Consort, ring, 5 members | 500 |"), page);
-        assertTrue(page.contains("| Consort, ring, 5,000/s | 70"), page);
-        assertTrue(page.indexOf("Aeron Cluster |") < page.indexOf("Consort, ring |"), page);
+        assertTrue(page.contains("| Consort, ring, 5 members, in the host | 500 |"), page);
+        assertTrue(page.contains("| Consort, ring, 5,000/s, in the host | 70"), page);
+        assertTrue(page.indexOf("Aeron Cluster |") < page.indexOf("Consort, ring, in the host |"), page);
         assertTrue(picture.contains("class=\"ours\"") && picture.contains(">1,000</text>"), picture);
     }
 
@@ -71,5 +75,26 @@ class ResultsPageTest {
         Path results = Files.writeString(folder.resolve("results"), "# nothing\n");
 
         assertThrows(IllegalArgumentException.class, () -> ResultsPage.write(results, folder));
+    }
+
+    @Test
+    void the_headline_and_the_summary_use_the_public_api_although_the_host_is_faster() throws Exception {
+        String all = " work=all size=1024 n=3 ";
+        Path results = Files.write(
+                folder.resolve("results"),
+                List.of(
+                        "peer=consort" + all + "warm=40000 msgs_s=900",
+                        "peer=consort-api" + all + "warm=40000 msgs_s=500",
+                        "peer=consort-api" + all + "protocol=quorum warm=40000 msgs_s=400",
+                        "peer=jgroups-tcp" + all + "msgs_s=100",
+                        "peer=jgroups-tcp-seq2" + all + "warm=30000 msgs_s=200"));
+
+        ResultsPage.write(results, folder);
+
+        String page = Files.readString(folder.resolve("performance.md"));
+        assertTrue(page.contains("orders 2.5 times as many messages as JGroups SEQUENCER2"), page);
+        assertTrue(page.contains("warmed up for 40 s, and JGroups for 30 s"), page);
+        assertTrue(page.contains("| 500 (Consort, ring) | 200 (JGroups SEQUENCER2) | **2.5** |"), page);
+        assertTrue(page.contains("| Consort, quorum | 400 |"), page);
     }
 }

@@ -25,11 +25,13 @@ import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real nodes with two TCP transports each, on real sockets and threads: their group moves from one to the other under load. */
 @Timeout(120)
+@Tag("full")
 class TransportMigrationTest {
 
     private static final int SWITCHES = 20;
