@@ -34,6 +34,7 @@ import org.consort.database.LockRequest;
 import org.consort.service.Services;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -148,6 +149,7 @@ class BlockingCallsTest {
 
     /** One that restarts needs the files of the last one. */
     @Test
+    @Tag("full")
     void a_node_can_be_closed_and_started_again_and_again(@TempDir Path folder) throws Exception {
         String before = System.setProperty("consort.data", folder.toString());
         try {

@@ -1,7 +1,6 @@
 package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.File;
 import java.io.IOException;
@@ -42,15 +41,13 @@ final class Browser implements AutoCloseable {
 
     private final ChromeDriver driver;
 
-    /** Starts one, or skips the test where there is none. */
+    /** Starts one, or fails the test where there is none. */
     Browser() {
         Optional<Path> browser = NAMES.stream().flatMap(Browser::onPath).findFirst();
         Optional<Path> chromedriver = onPath("chromedriver").findFirst();
         if (browser.isEmpty() || chromedriver.isEmpty()) {
-            String why = "skipped: the console's test needs Chromium and its driver on the PATH; "
-                    + "'apt-get install chromium chromium-driver' brings both";
-            System.out.println(why);
-            abort(why);
+            throw new AssertionError("the console's test needs Chromium and its driver on the PATH; "
+                    + "'apt-get install chromium chromium-driver' brings both");
         }
         // It warns that it has no special commands for this version of the browser, which nobody needs here.
         SELENIUM.setLevel(Level.SEVERE);

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bundles are updated in containers while their group works, again and again. */
+@Tag("full")
 class BundleUpdateTest {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20);

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script of a clone, {@code distribution/consort}, on machines that have or lack what a build needs. */
+@Tag("full")
 class CloneTest {
 
     private static final List<String> TOOLS = List.of(

@@ -3,7 +3,6 @@ package org.consort.containers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,10 +13,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the script says when it cannot do what it is asked for. */
+@Tag("full")
 class ConsortScriptTest {
 
     @TempDir
@@ -169,7 +170,7 @@ class ConsortScriptTest {
 
     @Test
     void a_home_that_another_user_has_made_in_a_shared_folder_is_refused() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
+        assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
         Files.setAttribute(folder, "unix:mode", 01777);
         Path home = Files.createDirectory(folder.resolve("h"));
         Path configuration = Files.createDirectory(home.resolve("etc"));

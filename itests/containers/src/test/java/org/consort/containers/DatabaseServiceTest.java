@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 
 /** The database as a service of the container, whose bundle is updated while it is used and watched. */
+@Tag("full")
 class DatabaseServiceTest {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 2;

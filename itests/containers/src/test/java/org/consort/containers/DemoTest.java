@@ -3,12 +3,15 @@ package org.consort.containers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The main job, end to end: processes, kill, join, another protocol and back, pause. */
+@Tag("full")
 class DemoTest {
 
     @TempDir
@@ -19,7 +22,15 @@ class DemoTest {
         Path input = text(3000);
 
         ConsortScript.Result demo = ConsortScript.run(
-                "demo", "--plain", "--input", input.toString(), "--form-within", "60", "--folder", own().toString());
+                Map.of("CONSORT_OPTS", ""),
+                "demo",
+                "--plain",
+                "--input",
+                input.toString(),
+                "--form-within",
+                "60",
+                "--folder",
+                own().toString());
 
         demo.expect(0)
                 .says("kill -9")

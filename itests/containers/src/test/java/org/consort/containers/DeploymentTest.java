@@ -3,7 +3,6 @@ package org.consort.containers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,10 +13,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files for deploying the distribution: parsed, and run as far as possible without the system that they are for. */
+@Tag("full")
 class DeploymentTest {
 
     private static final String INSTALLED = "/opt/consort";
@@ -33,11 +34,11 @@ class DeploymentTest {
 
     /**
      * Two processes with what Kubernetes would give two pods. Any other address than 127.0.0.1 has to be set up first
-     * on macOS, so there the test is left out.
+     * on macOS, so this test needs Linux.
      */
     @Test
     void pods_find_each_other_by_name_and_answer_their_probes() throws Exception {
-        assumeTrue(System.getProperty("os.name").equals("Linux"), "needs all of 127.0.0.0/8");
+        assertTrue(System.getProperty("os.name").equals("Linux"), "needs all of 127.0.0.0/8");
         KubernetesManifest manifest = new KubernetesManifest();
         String net = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
                 + ThreadLocalRandom.current().nextInt(255) + ".";
@@ -159,10 +160,10 @@ class DeploymentTest {
                 unit,
                 shipped("systemd/consort.service")
                         .replace(INSTALLED, ConsortScript.distribution().toString()));
-        assumeTrue(
+        assertTrue(
                 List.of(System.getenv("PATH").split(":")).stream()
                         .anyMatch(each -> Files.isExecutable(Path.of(each, "systemd-analyze"))),
-                "no systemd-analyze here");
+                "systemd-analyze is not installed; Debian has it in systemd");
         ConsortScript.Result verified = ConsortScript.run(
                 new ProcessBuilder("systemd-analyze", "verify", unit.toString()), folder.resolve("verified"), 60);
         assertEquals("", verified.expect(0).output());

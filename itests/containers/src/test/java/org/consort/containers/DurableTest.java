@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Containers whose group's log is on disk, killed all at once. */
+@Tag("full")
 class DurableTest {
 
     private static final Pattern INDEX = Pattern.compile("\"index\":\"?(\\d+)");

@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 
 /** Equilibrium agreement as a service of the container, whose bundle is updated while all members propose. */
+@Tag("full")
 class EquilibriumServiceTest {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 5;

@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The stack of a group behind the etcd front end, with and without a configured protocol. */
+@Tag("full")
 class EtcdDefaultStackTest {
 
     private static final String WARNING = "guarantees less than etcd clients expect";

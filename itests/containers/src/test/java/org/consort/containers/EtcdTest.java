@@ -3,7 +3,6 @@ package org.consort.containers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -19,10 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The original etcdctl against {@code consort etcd}. {@code .ci/outside etcd} checks that etcd itself prints the same session. */
+@Tag("full")
 class EtcdTest {
 
     private static final Path SESSION = Path.of("../etcd/etcdctl-session").toAbsolutePath();
@@ -34,7 +35,7 @@ class EtcdTest {
 
     @BeforeEach
     void start_three_nodes() throws Exception {
-        assumeTrue(
+        assertTrue(
                 Stream.of(System.getenv("PATH").split(File.pathSeparator))
                         .anyMatch(bin -> Files.isExecutable(Path.of(bin, "etcdctl"))),
                 "etcdctl is not installed; Debian has it in etcd-client");

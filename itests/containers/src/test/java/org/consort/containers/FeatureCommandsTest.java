@@ -22,10 +22,12 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Features, as operators see them: the commands, the HTTP API and readiness. All tests share one group, and leave it without features. */
+@Tag("full")
 class FeatureCommandsTest {
 
     private static final Path DOCS = Path.of("../../docs");

@@ -18,6 +18,7 @@ import org.consort.containers.FeatureNode.Command;
 import org.consort.containers.ReplicatedServiceTest.Teller;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Features in three containers. Each test begins with a group that runs some version of the feature {@code shop} and nothing else, and leaves it so
  * for the next test. After a failure, the next test makes a new group.
  */
+@Tag("full")
 class FeaturesTest {
 
     private static final int MORE_CALLS = 50;

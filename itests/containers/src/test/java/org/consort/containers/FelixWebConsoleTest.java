@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Apache Felix Web Console of a real container, in a real browser. */
+@Tag("full")
 class FelixWebConsoleTest {
 
     private static final String GROUP = "etc/org.consort.group-" + TestHome.GROUP + ".cfg";

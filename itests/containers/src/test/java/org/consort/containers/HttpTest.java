@@ -20,11 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three containers, of which nothing is used but HTTP. */
+/** Containers of which nothing is used but HTTP. */
+@Tag("full")
 class HttpTest {
 
     private static final Path DOCS = Path.of("../../docs");
@@ -40,9 +41,8 @@ class HttpTest {
     private final List<String> servers = new ArrayList<>();
     private List<TestHome> homes = List.of();
 
-    @BeforeEach
-    void startAll() throws Exception {
-        homes = TestHome.make(folder, "a", "b", "c");
+    private void start(String... names) throws Exception {
+        homes = TestHome.make(folder, names);
         Path tokens = homes.get(0).folder().resolve("data/http-tokens");
         Files.createDirectories(tokens.getParent());
         Files.createFile(tokens, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -61,9 +61,9 @@ class HttpTest {
             home.run("start", "--wait", "90").expect(0);
         }
         Await.until(
-                "three members",
+                "all members",
                 () -> ask(new Curl("GET", servers.get(0) + GROUPS + "/members", ""))
-                        .contains("\"c\""),
+                        .contains('"' + names[names.length - 1] + '"'),
                 homes.get(0)::log);
     }
 
@@ -112,6 +112,7 @@ class HttpTest {
 
     @Test
     void a_message_or_call_that_is_tried_again_after_its_node_was_killed_counts_once() throws Exception {
+        start("a", "b", "c");
         provideNotes(0);
         provideNotes(1);
         String call = GROUPS + "/services/notes/add?id=note-1";
@@ -147,6 +148,7 @@ class HttpTest {
 
     @Test
     void every_example_of_the_manual_is_answered_as_the_contract_says() throws Exception {
+        start("a", "b", "c");
         OpenApiContract openApi = new OpenApiContract(DOCS.resolve("openapi.yaml"));
         List<Curl> examples = Curl.in(DOCS.resolve("http.md"));
         provideNotes(1);
@@ -178,6 +180,7 @@ class HttpTest {
 
     @Test
     void a_token_with_a_role_gives_no_other_rights() throws Exception {
+        start("a");
         String[] paths = {"", "/statistics", "/tables/stock/rows", "/events", "/services", "/jobs", "/jobs/none/output"
         };
         for (String path : paths) {
@@ -218,6 +221,7 @@ class HttpTest {
 
     @Test
     void a_node_that_stops_answers_the_requests_in_progress() throws Exception {
+        start("a", "b");
         String all = "{\"scopes\": [{\"table\": \"stock\"}], \"waitMillis\": 20000}";
         ask(new Curl("PUT", servers.get(1) + GROUPS + "/tables/stock", ""));
         ask(new Curl("POST", servers.get(1) + GROUPS + "/locks", all));
@@ -238,6 +242,7 @@ class HttpTest {
 
     @Test
     void ten_thousand_malformed_requests_change_nothing() throws Exception {
+        start("a", "b");
         String server = servers.get(0);
         ask(new Curl("PUT", server + GROUPS + "/tables/stock", ""));
         ask(new Curl("PUT", server + GROUPS + "/tables/stock/row?key=chairs", "twelve"));

@@ -3,10 +3,12 @@ package org.consort.containers;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The shared memory of containers in separate processes, by the shell, while one of them is killed. */
+@Tag("full")
 class MemoryProcessesTest {
 
     @TempDir

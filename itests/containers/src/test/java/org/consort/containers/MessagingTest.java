@@ -28,10 +28,12 @@ import org.consort.collectives.Communicator;
 import org.consort.collectives.FailureMode;
 import org.consort.collectives.Reduction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Direct messages and collective operations with real threads and sockets, while the group moves through transports and security levels. */
+@Tag("full")
 class MessagingTest {
 
     private static final int THREADS = 2;

@@ -13,12 +13,14 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new protocol, from the template to a group under load: follows {@code docs/extending.md}, as somebody from outside would. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class OwnProtocolTest {
 
     @TempDir
@@ -31,9 +33,7 @@ class OwnProtocolTest {
     @BeforeAll
     void build() throws Exception {
         build = new TemplateBuild(folder);
-        build.maven("verify", "-Dconsort.seeds=50", "-Dconsort.fresh=10")
-                .expect(0)
-                .says("SequencerContractTest");
+        build.maven("verify", "-Dconsort.scale=0.05").expect(0).says("SequencerContractTest");
     }
 
     @AfterEach

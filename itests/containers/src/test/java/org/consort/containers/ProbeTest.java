@@ -16,10 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The answers that probes get while a container starts, and when its protocol fails. */
+@Tag("full")
 class ProbeTest {
 
     /** Two probes in a row fail only if nobody answers for as long as the shipped {@code livenessProbe} waits between them. */

@@ -3,10 +3,7 @@ package org.consort.containers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -15,14 +12,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Containers as separate processes, run by the script that people run. */
+@Tag("full")
 class ProcessesTest {
 
     @TempDir
@@ -48,98 +46,16 @@ class ProcessesTest {
         home.run("status").expect(0).says(TestHome.GROUP);
         assertTrue(home.status().contains("\"healthy\":true"), home.status());
         home.run("start").expect(0).says("already running");
-        home.run("stop").expect(0).says("stopped");
-        home.run("status").expect(1);
-        assertFalse(Files.exists(home.folder().resolve("run/shell.sock")));
-    }
-
-    @Test
-    void stop_does_not_repeat_the_warning_of_an_earlier_stop() throws Exception {
-        TestHome home = make("a").get(0);
-        home.run("start", "--wait", "90").expect(0);
         Files.writeString(
                 home.folder().resolve("log/consort.log"), "CONSORT-H709 earlier\n", StandardOpenOption.APPEND);
-
-        String output = home.run("stop").expect(0).says("had the only copy").output();
-
-        assertFalse(output.contains("earlier"), output);
-    }
-
-    @Test
-    void the_shell_shows_the_group_and_submits_to_it() throws Exception {
-        TestHome home = make("a").get(0);
-        home.run("start").expect(0);
-
-        home.run("shell", "group", "list").expect(0).says(TestHome.GROUP).says("ACTIVE");
-        home.run("shell", "group members --json").expect(0).says("\"name\":\"a\"");
-        home.run("shell", "group view").expect(0).says("MAJORITY");
-        home.run("shell", "group history").expect(0).says("after 0 changes");
-        home.run("shell", "submit hello").expect(0).says("INDEX");
-        home.run("shell", "stack show").expect(0).says("ring");
-    }
-
-    @Test
-    void the_shell_changes_what_the_group_runs_on() throws Exception {
-        TestHome home = make("a").get(0);
-        home.run("start").expect(0);
-
-        home.run("shell", "stack set ring window.bytes=90000").expect(0).says("EPOCH");
-        home.run("shell", "stack show").expect(0).says("ring{window.bytes=90000}");
-        home.run("shell", "stack set rign")
-                .expect(1)
-                .says("nothing was changed")
-                .says("no protocol 'rign'");
-        home.run("shell", "stack set quorum").expect(0).says("quorum");
-        home.run("shell", "submit hello").expect(0).says("INDEX");
-        home.run("shell", "stack set ring").expect(0).says("ring");
-        home.run("shell", "stack set ring windw.bytes=9").expect(1).says("closest match: 'window.bytes'");
-        home.run("shell", "stack set").expect(1).says("specify the protocol to change to");
-    }
-
-    @Test
-    void the_shell_answers_wrong_input_with_what_would_be_right() throws Exception {
-        TestHome home = make("a").get(0);
-        home.run("start").expect(0);
-
-        home.run("shell", "group view tset").expect(1).says("no group 'tset'").says("closest match: test");
-        home.run("shell", "group veiw").expect(1).says("closest match: view").says("usage: consort:group");
-        home.run("shell", "group list --jsno").expect(1).says("unknown option '--jsno'");
-        home.run("shell", "submit test x --level atmoic").expect(1).says("unknown delivery level 'atmoic'");
-        home.run("shell", "submit more words than one").expect(1).says("quotes");
-        home.run("shell", "nonsense")
-                .expect(1)
-                .says("unknown command 'nonsense'")
-                .says("'help' lists all commands");
-        home.run("shell", "help").expect(0).says("group history").says("submit");
-        home.run("shell", "help group").expect(0).says("usage: consort:group list");
-        home.run("shell", "group --help").expect(0).says("usage: consort:group list");
-    }
-
-    @Test
-    void files_that_configure_or_install_nothing_are_problems_until_they_are_gone() throws Exception {
-        TestHome home = make("a").get(0);
-        home.run("start").expect(0);
-        Path junk = Files.writeString(home.folder().resolve("deploy/junk.jar"), "not a jar file");
-        home.configure("org.consort.group", "name = other");
-        home.configure("org.consort.node-b", "name = b");
-
-        Await.until(
-                "both are read",
-                () -> {
-                    String status = home.run("status").output();
-                    return status.contains("org.consort.node-b") && !status.contains("has not been applied yet");
-                },
-                home::log);
-        home.run("status")
-                .expect(2)
-                .says("its name must be org.consort.group-NAME.cfg")
-                .says("a container has only one node")
-                .says("deploy/junk.jar was not installed");
-
-        Files.delete(junk);
-        Files.delete(home.folder().resolve("etc/org.consort.group.cfg"));
-        Files.delete(home.folder().resolve("etc/org.consort.node-b.cfg"));
-        Await.until("all is well", () -> home.run("status").code() == 0, home::log);
+        String output = home.run("stop")
+                .expect(0)
+                .says("stopped")
+                .says("had the only copy")
+                .output();
+        assertFalse(output.contains("earlier"), "it repeats the warning of an earlier stop: " + output);
+        home.run("status").expect(1);
+        assertFalse(Files.exists(home.folder().resolve("run/shell.sock")));
     }
 
     @Test
@@ -199,50 +115,6 @@ class ProcessesTest {
     }
 
     @Test
-    void random_bytes_on_the_port_disturb_nobody() throws Exception {
-        TestHome home = make("a").get(0);
-        home.run("start").expect(0);
-        byte[] noise = new byte[1 << 16];
-        new Random(42).nextBytes(noise);
-
-        for (int attempt = 0; attempt < 20; attempt++) {
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), home.port())) {
-                socket.getOutputStream().write(noise, attempt, 1 << (attempt % 16));
-            } catch (java.io.IOException e) {
-                // The port may hang up on noise before all of it is written; that is as good.
-                assertTrue(home.run("status").code() == 0);
-            }
-        }
-
-        home.run("shell", "submit still-here").expect(0);
-        home.run("status").expect(0);
-    }
-
-    @Test
-    void the_last_of_three_continues_after_two_kills_and_the_first_seed_rejoins_it() throws Exception {
-        for (TestHome home : create("a", "b", "c")) {
-            home.run("start", "--wait", "60").expect(0);
-        }
-        TestHome first = homes.get(0);
-        TestHome last = homes.get(2);
-        ConsortScript.run("db", "create", "t", "--home", "" + first.folder()).expect(0);
-
-        signal("KILL", first.pid());
-        Await.until("a view of two", () -> hasMembers(last, "b", "c"), last::log);
-        first.run("status").expect(1);
-        signal("KILL", homes.get(1).pid());
-        Await.until("a view of one", () -> hasMembers(last, "c"), last::log);
-        ConsortScript.run("db", "put", "t", "x", "kept", "--home", "" + last.folder())
-                .expect(0);
-        first.run("start", "--wait", "60").expect(0);
-
-        Await.until("the first seed is back", () -> hasMembers(last, "c", "a"), last::log);
-        ConsortScript.run("db", "get", "t", "x", "--home", "" + first.folder())
-                .expect(0)
-                .says("kept");
-    }
-
-    @Test
     void status_says_that_a_scheduler_runs_no_jobs_in_an_unprotected_group() throws Exception {
         TestHome home = make("a").get(0);
         home.run("start").expect(0);
@@ -255,7 +127,8 @@ class ProcessesTest {
 
     @Test
     void protection_is_not_removed_without_a_token() throws Exception {
-        TestHome home = create("a").get(0);
+        homes.addAll(TestHome.create(folder, "a"));
+        TestHome home = homes.get(0);
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
         home.run("start", "--wait", "60").expect(0);
@@ -278,7 +151,7 @@ class ProcessesTest {
     @ParameterizedTest
     @ValueSource(strings = {"start", "doctor"})
     void a_full_disk_is_named_by(String verb) throws Exception {
-        assumeTrue(onSmallDisk("true").code() == 0, "needs the right to mount a file system");
+        assertTrue(onSmallDisk("true").code() == 0, "needs the right to mount a file system");
 
         onSmallDisk("""
     "$0" create --port %d
@@ -292,7 +165,7 @@ class ProcessesTest {
 
     @Test
     void the_first_token_is_made_when_the_disk_has_space_again() throws Exception {
-        assumeTrue(onSmallDisk("true").code() == 0, "needs the right to mount a file system");
+        assertTrue(onSmallDisk("true").code() == 0, "needs the right to mount a file system");
 
         onSmallDisk("""
                 "$0" create --port %d
@@ -327,32 +200,6 @@ class ProcessesTest {
         return ConsortScript.run(shell, folder.resolve("output"), 120);
     }
 
-    /** Homes as {@code consort create} makes them. Only the first two nodes are seeds. */
-    private List<TestHome> create(String... names) throws Exception {
-        for (String name : names) {
-            homes.add(new TestHome(folder.resolve(name), name, "127.0.0.1:" + TestHome.freePort()));
-        }
-        String seeds =
-                String.join(",", homes.stream().limit(2).map(TestHome::address).toList());
-        String secrets = Files.writeString(folder.resolve("secrets"), "k1 = " + "0123456789abcdef".repeat(2))
-                .toString();
-        for (TestHome home : homes) {
-            home.run(
-                            "create",
-                            "--name",
-                            home.name(),
-                            "--port",
-                            "" + home.port(),
-                            "--seeds",
-                            seeds,
-                            "--secrets",
-                            secrets)
-                    .expect(0);
-            home.configure("org.consort.http", "port = " + TestHome.freePort());
-        }
-        return homes;
-    }
-
     private List<TestHome> make(String... names) throws Exception {
         homes.addAll(TestHome.make(folder, names));
         return homes;
@@ -364,10 +211,6 @@ class ProcessesTest {
                 new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)
                         .start()
                         .waitFor());
-    }
-
-    private static boolean hasMembers(TestHome home, String... names) throws Exception {
-        return home.status().contains("\"members\":[\"" + String.join("\",\"", names) + "\"]");
     }
 
     private static int count(String text, String part) {

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
@@ -30,6 +31,7 @@ import org.osgi.framework.ServiceException;
 import org.osgi.framework.ServiceRegistration;
 
 /** Services that a user's bundle has replicated by service properties: their bundles are updated, their members killed. */
+@Tag("full")
 class ReplicatedServiceTest {
 
     private static final int TIMES = Integer.getInteger("consort.replacements", 20) / 5;

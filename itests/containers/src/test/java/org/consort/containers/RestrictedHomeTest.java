@@ -1,6 +1,6 @@
 package org.consort.containers;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A container as an image may run it: its user can't write to {@code etc}, and there is no locale. */
+@Tag("full")
 class RestrictedHomeTest {
 
     private static final long SECONDS = 120;
@@ -93,7 +95,7 @@ class RestrictedHomeTest {
 
     @Test
     void other_users_of_the_machine_do_not_see_the_commands_and_the_output_of_jobs() throws Exception {
-        assumeTrue(isRoot(), "only root can be another user");
+        assertTrue(isRoot(), "only root can be another user");
         runJob("confidential");
         for (String words : List.of("job show j", "job output j")) {
             String command = "dist/bin/consort " + words + " --at 127.0.0.1:" + port;

@@ -20,6 +20,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Many jobs, submitted at all members and run by all, while members are killed at random and started again. Each job records in a file that it was
  * begun; a container in this JVM, which is not killed and runs no jobs, watches what is recorded of them.
  */
+@Tag("full")
 class SchedulerCrashTest {
 
     private static final int JOBS = Integer.getInteger("consort.jobs", 1000);

@@ -2,17 +2,19 @@ package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which files the scripts trust, copy and replace. The distribution has no jars, so no container starts. */
+@Tag("full")
 class ScriptFilesTest {
 
     @TempDir
@@ -46,7 +48,7 @@ class ScriptFilesTest {
                 "consort create --home a; chown 65534 .config/consort/secrets; consort create --home b"
             })
     void what_another_user_controls_is_refused(String lines) throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
+        assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
         shell(lines).expect(1).says("belongs to another user");
     }
 
@@ -123,7 +125,7 @@ class ScriptFilesTest {
     void the_doctor_finds_a_full_volume_for_data() throws Exception {
         String mount = "unshare --mount sh -ec 'mount -t tmpfs -o size=4k tmpfs h/data; \"$@\"' sh ";
         shell("consort create --home h").expect(0);
-        assumeTrue(shell(mount + "true").code() == 0, "needs the right to mount a file system");
+        assertTrue(shell(mount + "true").code() == 0, "needs the right to mount a file system");
 
         shell(mount + "\"$0/bin/consort\" doctor --home h").expect(1).says("h/data is full");
     }

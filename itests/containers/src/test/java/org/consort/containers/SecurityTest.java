@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group changes its security level and its secret while it works, and a node without a secret stays outside. */
+@Tag("full")
 class SecurityTest {
 
     private static final String ONE = "one = the first secret of the test, long enough";

@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The assembled bundles in this JVM: what counts is which services are there, since a bundle may be active and do nothing. */
+@Tag("full")
 class ServicesTest {
 
     @TempDir

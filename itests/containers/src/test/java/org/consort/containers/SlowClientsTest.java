@@ -22,10 +22,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP clients that are slow, wait for long, or disappear do not keep others out. There are far more of them than the server has threads. */
+@Tag("full")
 class SlowClientsTest {
 
     private static final int CLIENTS = 150;

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a group runs on, changed by the configuration of one of two containers, and shown by that of both. */
+@Tag("full")
 class StackConfigurationTest {
 
     private static final String GROUP = "org.consort.group-" + TestHome.GROUP;

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  */
 final class TemplateBuild {
 
+    /** These builds are too short for the optimizing compiler. */
+    private static final String JVM_OPTION = "-XX:TieredStopAtLevel=1";
+
     /** The names in the template, and the new ones: everything that its README says to change. */
     private static final Map<String, String> NAMES = Map.of(
             "com.example.sequencer",
@@ -58,7 +61,7 @@ final class TemplateBuild {
 
     /** The user's Maven, for a shell. */
     String command() {
-        return "env -u MAVEN_OPTS -u MAVEN_PROJECTBASEDIR " + String.join(" ", maven());
+        return "env -u MAVEN_PROJECTBASEDIR MAVEN_OPTS=" + JVM_OPTION + " " + String.join(" ", maven());
     }
 
     private List<String> maven() {
@@ -75,6 +78,7 @@ final class TemplateBuild {
         ProcessBuilder builder = new ProcessBuilder(command).directory(project.toFile());
         // The user has no options of this build's Maven, such as the project folder that it exports.
         builder.environment().keySet().removeIf(name -> name.startsWith("MAVEN_"));
+        builder.environment().put("MAVEN_OPTS", JVM_OPTION);
         return ConsortScript.run(builder, output, LIMIT_SECONDS);
     }
 

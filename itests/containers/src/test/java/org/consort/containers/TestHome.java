@@ -49,6 +49,33 @@ record TestHome(Path folder, String name, String address) {
         return List.copyOf(homes);
     }
 
+    /** Homes as {@code consort create} makes them. Only the first two nodes are seeds. */
+    static List<TestHome> create(Path under, String... names) throws Exception {
+        List<TestHome> homes = new ArrayList<>();
+        for (String name : names) {
+            homes.add(new TestHome(under.resolve(name), name, "127.0.0.1:" + freePort()));
+        }
+        String seeds =
+                String.join(",", homes.stream().limit(2).map(TestHome::address).toList());
+        String secrets = Files.writeString(under.resolve("secrets"), "k1 = " + "0123456789abcdef".repeat(2))
+                .toString();
+        for (TestHome home : homes) {
+            home.run(
+                            "create",
+                            "--name",
+                            home.name(),
+                            "--port",
+                            "" + home.port(),
+                            "--seeds",
+                            seeds,
+                            "--secrets",
+                            secrets)
+                    .expect(0);
+            home.configure("org.consort.http", "port = " + freePort());
+        }
+        return homes;
+    }
+
     /** From its next start, it listens on this transport, at the same address, and on no other. */
     void meetBy(String transport) throws IOException {
         Files.delete(folder.resolve("etc/org.consort.transport.tcp-main.cfg"));

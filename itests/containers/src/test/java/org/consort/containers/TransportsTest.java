@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every model works with every protocol over every transport, and groups move between transports while they work. */
+@Tag("full")
 class TransportsTest {
 
     private static final String AERON = "org.consort.transport.aeron-main";
@@ -24,21 +24,12 @@ class TransportsTest {
         home.configure(AERON, "bind = 127.0.0.1", "port = 0");
     }
 
-    private static void awaitTransports(ContainerGroup group) throws Exception {
-        for (int i = 0; i < group.size(); i++) {
-            group.get(i).awaitService("org.consort.spi.transport.Transport", "(consort.transport=aeron)");
-        }
-    }
-
-    @ParameterizedTest(name = "{0} over {1}")
-    @CsvSource({"ring, tcp", "ring, aeron", "quorum, tcp", "quorum, aeron"})
-    void every_model_works_with_every_protocol_over_every_transport(String protocol, String transport)
-            throws Exception {
+    @Test
+    void every_model_keeps_working_while_the_group_moves_through_all_protocols_and_transports() throws Exception {
         ContainerGroup.Furnishing furnishing = home -> {
-            if (!transport.equals("tcp")) {
-                home.meetBy(transport);
-            }
-            home.addToGroup("protocol = " + protocol);
+            home.meetBy("aeron");
+            home.configure("org.consort.transport.tcp-main", "bind = 127.0.0.1", "port = 0");
+            home.addToGroup("protocol = quorum");
         };
         List<Path> jars = List.of(
                 Jars.databaseLoad(folder),
@@ -47,6 +38,7 @@ class TransportsTest {
                 Jars.serviceLoad(folder));
         try (ContainerGroup group = new ContainerGroup(folder, furnishing, "a", "b", "c")) {
             for (EmbeddedContainer container : group.containers()) {
+                container.awaitService("org.consort.spi.transport.Transport", "(consort.transport=tcp)");
                 for (Path jar : jars) {
                     container.add(jar);
                 }
@@ -55,9 +47,16 @@ class TransportsTest {
             LoadBundles sums = MemoryServiceTest.loads(group.containers());
             LoadBundles numbers = EquilibriumServiceTest.loads(group.containers());
             LoadBundles calls = ReplicatedServiceTest.loads(group.containers());
-            for (LoadBundles each : List.of(rows, sums, numbers, calls)) {
-                each.awaitMore();
+            List<LoadBundles> loads = List.of(rows, sums, numbers, calls);
+            String self = group.ask(0, "report").get("self");
+            awaitProgress(group, loads);
+
+            for (String stack : List.of("quorum tcp", "ring aeron", "ring tcp", "quorum aeron")) {
+                group.change(1, stack);
+                awaitProgress(group, loads);
             }
+
+            assertEquals(self, group.ask(0, "report").get("self"), "it left the group meanwhile");
             group.awaitEqual();
             group.assertOnlyBusy();
             DatabaseServiceTest.assertNothingLost(rows);
@@ -65,23 +64,6 @@ class TransportsTest {
             EquilibriumServiceTest.assertAgreed(numbers);
             ReplicatedServiceTest.assertNothingLost(
                     ReplicatedServiceTest.tellers(calls), () -> group.get(0).log());
-        }
-    }
-
-    @Test
-    void a_group_under_load_moves_from_tcp_to_aeron_and_back_and_no_line_is_lost_or_doubled() throws Exception {
-        try (ContainerGroup group = new ContainerGroup(folder, TransportsTest::addAeron, "a", "b", "c")) {
-            awaitTransports(group);
-            String self = group.ask(0, "report").get("self");
-            for (String stack : new String[] {"ring aeron", "ring tcp", "quorum aeron", "quorum tcp", "ring aeron"}) {
-                group.change(1, stack);
-                for (int i = 0; i < group.size(); i++) {
-                    group.awaitProgress(i);
-                }
-            }
-            group.awaitEqual();
-            group.assertOnlyBusy();
-            assertEquals(self, group.ask(0, "report").get("self"), "it left the group meanwhile");
         }
     }
 
@@ -101,6 +83,15 @@ class TransportsTest {
             group.awaitProgress(2);
             group.awaitEqual();
             group.assertOnlyBusy();
+        }
+    }
+
+    private static void awaitProgress(ContainerGroup group, List<LoadBundles> loads) throws Exception {
+        for (int i = 0; i < group.size(); i++) {
+            group.awaitProgress(i);
+        }
+        for (LoadBundles each : loads) {
+            each.awaitMore();
         }
     }
 }

@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An unpacked distribution is upgraded in place, with its own home in it. */
+@Tag("full")
 class UpgradeTest {
 
     private static final String VERSION = System.getProperty("consort.version");

@@ -1,27 +1,26 @@
 package org.consort.containers.faults;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.consort.containers.Await;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes on separate hosts end by {@code kill -9}. The last member needs a crash report to continue. */
+@Tag("full")
 class CrashReporterTest {
 
     @TempDir
     private Path data;
 
-    @BeforeEach
-    void require_a_network() throws Exception {
-        Optional<String> obstacle = HostNetwork.obstacle();
-        assumeTrue(obstacle.isEmpty(), obstacle::orElseThrow);
+    @BeforeAll
+    static void require_a_network() throws Exception {
+        HostNetwork.requireTools();
     }
 
     @Test

@@ -3,7 +3,6 @@ package org.consort.containers.faults;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Hosts with the numbers 1 and up, whose network can fail. Each host is a Linux network namespace, and one more namespace has the switches that
@@ -40,15 +39,14 @@ public final class HostNetwork implements AutoCloseable {
         }
     }
 
-    /** Why this machine can't run such a network, if it can't. */
-    static Optional<String> obstacle() throws InterruptedException {
+    /** Fails the test if this machine can't run such a network. */
+    static void requireTools() throws InterruptedException {
         try (HostNetwork network = new HostNetwork(1)) {
             network.limitRate(1, 1000);
             network.dropPackets(1, 1);
             network.rejectConnectionsTo(1);
-            return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("needs root, ip, nft, tc and network namespaces: " + e.getMessage());
+            throw new AssertionError("needs root, ip, nft, tc and network namespaces: " + e.getMessage(), e);
         }
     }
 

@@ -2,7 +2,6 @@ package org.consort.containers.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +11,7 @@ import java.util.stream.IntStream;
 import org.consort.containers.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Members on hosts of their own, whose network, power and processes fail while all of them write. Each test begins with a whole group and ends with
  * one, so the next test goes on with it. After a failure, the next test makes a new one.
  */
+@Tag("full")
 class NetworkFaultsTest {
 
     /** What fails: a process by {@code kill -9}, or its machine. */
@@ -39,7 +39,6 @@ class NetworkFaultsTest {
     /** Long enough for suspicions. TCP sends again 3 s after the cut, so the members hear each other soon after it ends. */
     private static final Duration CUT = Duration.ofMillis(2900);
 
-    private static Optional<String> obstacle = Optional.empty();
     private static Optional<MultiHostGroup> shared = Optional.empty();
 
     @RegisterExtension
@@ -50,13 +49,8 @@ class NetworkFaultsTest {
     };
 
     @BeforeAll
-    static void look_for_an_obstacle() throws Exception {
-        obstacle = HostNetwork.obstacle();
-    }
-
-    @BeforeEach
-    void require_a_network() {
-        assumeTrue(obstacle.isEmpty(), obstacle::orElseThrow);
+    static void require_a_network() throws Exception {
+        HostNetwork.requireTools();
     }
 
     @AfterAll

@@ -1,0 +1,121 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands and bad input at one container, which all tests share. Each test leaves it healthy. */
+@Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RunningContainerTest {
+
+    private static TestHome home;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        home = TestHome.make(folder, "a").get(0);
+        home.run("start").expect(0);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        home.run("stop", "--force");
+    }
+
+    @Test
+    @Order(1) // It expects the first stack.
+    void the_shell_shows_the_group_and_submits_to_it() throws Exception {
+        home.run("shell", "group", "list").expect(0).says(TestHome.GROUP).says("ACTIVE");
+        home.run("shell", "group members --json").expect(0).says("\"name\":\"a\"");
+        home.run("shell", "group view").expect(0).says("MAJORITY");
+        home.run("shell", "group history").expect(0).says("after 0 changes");
+        home.run("shell", "submit hello").expect(0).says("INDEX");
+        home.run("shell", "stack show").expect(0).says("ring");
+    }
+
+    @Test
+    void the_shell_changes_what_the_group_runs_on() throws Exception {
+        home.run("shell", "stack set ring window.bytes=90000").expect(0).says("EPOCH");
+        home.run("shell", "stack show").expect(0).says("ring{window.bytes=90000}");
+        home.run("shell", "stack set rign")
+                .expect(1)
+                .says("nothing was changed")
+                .says("no protocol 'rign'");
+        home.run("shell", "stack set quorum").expect(0).says("quorum");
+        home.run("shell", "submit hello").expect(0).says("INDEX");
+        home.run("shell", "stack set ring").expect(0).says("ring");
+        home.run("shell", "stack set ring windw.bytes=9").expect(1).says("closest match: 'window.bytes'");
+        home.run("shell", "stack set").expect(1).says("specify the protocol to change to");
+    }
+
+    @Test
+    void the_shell_answers_wrong_input_with_what_would_be_right() throws Exception {
+        home.run("shell", "group view tset").expect(1).says("no group 'tset'").says("closest match: test");
+        home.run("shell", "group veiw").expect(1).says("closest match: view").says("usage: consort:group");
+        home.run("shell", "group list --jsno").expect(1).says("unknown option '--jsno'");
+        home.run("shell", "submit test x --level atmoic").expect(1).says("unknown delivery level 'atmoic'");
+        home.run("shell", "submit more words than one").expect(1).says("quotes");
+        home.run("shell", "nonsense")
+                .expect(1)
+                .says("unknown command 'nonsense'")
+                .says("'help' lists all commands");
+        home.run("shell", "help").expect(0).says("group history").says("submit");
+        home.run("shell", "help group").expect(0).says("usage: consort:group list");
+        home.run("shell", "group --help").expect(0).says("usage: consort:group list");
+    }
+
+    @Test
+    void random_bytes_on_the_port_disturb_nobody() throws Exception {
+        byte[] noise = new byte[1 << 16];
+        new Random(42).nextBytes(noise);
+
+        for (int attempt = 0; attempt < 20; attempt++) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), home.port())) {
+                socket.getOutputStream().write(noise, attempt, 1 << (attempt % 16));
+            } catch (java.io.IOException e) {
+                // The port may hang up on noise before all of it is written; that is as good.
+                assertTrue(home.run("status").code() == 0);
+            }
+        }
+
+        home.run("shell", "submit still-here").expect(0);
+        home.run("status").expect(0);
+    }
+
+    @Test
+    void files_that_configure_or_install_nothing_are_problems_until_they_are_gone() throws Exception {
+        Path junk = Files.writeString(home.folder().resolve("deploy/junk.jar"), "not a jar file");
+        home.configure("org.consort.group", "name = other");
+        home.configure("org.consort.node-b", "name = b");
+
+        Await.until(
+                "both are read",
+                () -> {
+                    String status = home.run("status").output();
+                    return status.contains("org.consort.node-b") && !status.contains("has not been applied yet");
+                },
+                home::log);
+        home.run("status")
+                .expect(2)
+                .says("its name must be org.consort.group-NAME.cfg")
+                .says("a container has only one node")
+                .says("deploy/junk.jar was not installed");
+
+        Files.delete(junk);
+        Files.delete(home.folder().resolve("etc/org.consort.group.cfg"));
+        Files.delete(home.folder().resolve("etc/org.consort.node-b.cfg"));
+        Await.until("all is well", () -> home.run("status").code() == 0, home::log);
+    }
+}

@@ -1,0 +1,97 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The distribution as users run it: three processes with an encrypted group, and the script's own JVM options. */
+class SmokeTest {
+
+    @TempDir
+    private Path folder;
+
+    private List<TestHome> homes = List.of();
+
+    @AfterEach
+    void stopAll() throws Exception {
+        for (TestHome home : homes) {
+            home.run("stop", "--force");
+        }
+    }
+
+    @Test
+    void three_containers_write_switch_their_stack_and_survive_two_kills() throws Exception {
+        homes = TestHome.create(folder, "a", "b", "c");
+        TestHome first = homes.get(0);
+        TestHome last = homes.get(2);
+        int httpPort = TestHome.freePort();
+        last.configure("org.consort.http", "port = " + httpPort, "webconsole = true");
+        try (LineLoad load = new LineLoad(folder)) {
+            for (TestHome home : homes) {
+                home.configure("org.consort.transport.aeron-main", "bind = 127.0.0.1", "port = 0");
+                load.into(home);
+                start(home);
+            }
+            first.run("shell", "db create t").expect(0);
+            first.run("shell", "db put t early kept").expect(0);
+            load.begin(homes.size());
+            for (String stack : List.of("quorum --transport aeron", "ring --transport tcp")) {
+                last.run("shell", "stack set " + stack).expect(0);
+                load.awaitMore(500);
+            }
+            load.endsExactlyOnce();
+
+            kill(first);
+            awaitMembers(last, "b", "c");
+            first.run("status").expect(1);
+            kill(homes.get(1));
+            awaitMembers(last, "c");
+            ConsortScript.run("db", "put", "t", "late", "kept", "--home", "" + last.folder())
+                    .expect(0);
+
+            start(first);
+            awaitMembers(last, "c", "a");
+            first.run("shell", "db get t early").expect(0).says("kept");
+            first.run("shell", "db get t late").expect(0).says("kept");
+            assertServesPages(last, httpPort);
+        }
+    }
+
+    private static void start(TestHome home) throws Exception {
+        ConsortScript.run(Map.of("CONSORT_OPTS", ""), "start", "--wait", "120", "--home", "" + home.folder())
+                .expect(0);
+    }
+
+    private static void kill(TestHome home) throws Exception {
+        assertTrue(ProcessHandle.of(home.pid()).orElseThrow().destroyForcibly());
+    }
+
+    private static void awaitMembers(TestHome home, String... names) throws Exception {
+        String members = "\"members\":[\"" + String.join("\",\"", names) + "\"]";
+        Await.until(members, () -> home.status().contains(members), home::log);
+    }
+
+    private static void assertServesPages(TestHome home, int port) throws Exception {
+        String token = Files.readString(home.folder().resolve("data/http-tokens"))
+                .replaceFirst(".*=", "")
+                .trim();
+        Map<String, String> pages = Map.of(
+                "/", "<title>Consort</title>",
+                "/metrics", "consort_group_epoch",
+                "/system/console/consort", "c (this node), a");
+        HttpClient client = HttpClient.newHttpClient();
+        for (Map.Entry<String, String> page : pages.entrySet()) {
+            Curl get = new Curl("GET", "http://127.0.0.1:" + port + page.getKey(), "", "any:" + token);
+            String body = client.send(get.request(), BodyHandlers.ofString()).body();
+            assertTrue(body.contains(page.getValue()), page + " is missing in: " + body);
+        }
+    }
+}
