@@ -39,9 +39,6 @@
         <configuration>
           <!-- Its transcripts lie there. -->
           <workingDirectory>${project.basedir}/../../docs/templates/protocol</workingDirectory>
-          <systemPropertyVariables>
-            <consort.seeds>${consort.seeds}</consort.seeds>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -50,8 +47,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <properties>
-    <consort.seeds>150</consort.seeds>
-  </properties>
 </project>

@@ -11,9 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.consort.spi.feature.FeatureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bundles that block while they start or stop. */
+@Tag("full")
 class BlockingTest extends EmbeddedFelix {
 
     @Test

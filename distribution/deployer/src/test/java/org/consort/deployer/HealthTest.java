@@ -17,6 +17,7 @@ import org.apache.felix.hc.api.Result;
 import org.consort.feature.FeatureDefinition;
 import org.consort.service.Replicated;
 import org.consort.service.Services;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HealthTest extends EmbeddedFelix {
@@ -69,6 +70,7 @@ class HealthTest extends EmbeddedFelix {
     }
 
     @Test
+    @Tag("full")
     void a_failing_check_is_reported_but_does_not_hold_up_a_commit_or_other_features() {
         FeatureDefinition shop = checkedBy(() -> new Result(Result.Status.CRITICAL, "no stock"));
         assertFails(
@@ -80,6 +82,7 @@ class HealthTest extends EmbeddedFelix {
     }
 
     @Test
+    @Tag("full")
     void a_check_that_throws_is_unhealthy() {
         FeatureDefinition shop = checkedBy(() -> {
             throw new IllegalStateException("broken");
@@ -88,6 +91,7 @@ class HealthTest extends EmbeddedFelix {
     }
 
     @Test
+    @Tag("full")
     void a_check_that_blocks_is_unhealthy() {
         FeatureDefinition shop = checkedBy(() -> {
             block();
@@ -99,6 +103,7 @@ class HealthTest extends EmbeddedFelix {
     }
 
     @Test
+    @Tag("full")
     void a_component_that_fails_to_activate_is_unhealthy() {
         scripts.put("activate shop 1", bundle -> {
             throw new IllegalStateException("no database");
@@ -109,6 +114,7 @@ class HealthTest extends EmbeddedFelix {
     }
 
     @Test
+    @Tag("full")
     void only_a_health_check_must_be_satisfied() {
         String reference = "<reference name='database' interface='absent.Database'/>";
         deploy(feature("shop", component("idle", reference), component("fine", PROVIDES_CHECK)));
@@ -118,6 +124,7 @@ class HealthTest extends EmbeddedFelix {
     }
 
     @Test
+    @Tag("full")
     void an_exported_service_needs_a_ready_replica_and_its_primary_is_counted() {
         Map<String, Object> properties = Map.of(
                 "service.exported.interfaces",

@@ -56,6 +56,7 @@ import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
+    @Tag("full")
     void a_call_without_a_login_or_a_request_does_not_last() {
         var anonymous = clients.get(2).watchStream();
         var silent = a.open("v3lockpb.Lock/Lock", LockResponse.getDefaultInstance());
@@ -217,6 +219,7 @@ class AuthTest extends ThreeServers {
 
     /** A user without roles may keep a stream open for any length of time. */
     @Test
+    @Tag("full")
     void idle_calls_without_permissions_cannot_block_a_login() throws IOException {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
         EtcdServer server = start(consort.group("a"), Map.of());
@@ -237,6 +240,7 @@ class AuthTest extends ThreeServers {
 
     /** These bytes are no transaction, so only a server that parses them reports that. */
     @Test
+    @Tag("full")
     void a_transaction_without_permissions_is_not_parsed() {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
         PutRequest.Builder invalid = putOf("k", "\7");
@@ -253,6 +257,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
+    @Tag("full")
     void a_large_json_body_without_permissions_is_not_parsed() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create(start(consort.group("a"), Map.of()).url() + "/v3/kv/put"))
@@ -267,6 +272,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
+    @Tag("full")
     void a_large_request_passes_at_a_node_that_has_yet_to_learn_its_permission() {
         auth("UserRevokeRole", UserRevokeRoleRequest.newBuilder().setName("u").setRole("u"));
         TestClient client = clients.get(2).with("token", token);
@@ -300,6 +306,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
+    @Tag("full")
     void a_large_request_with_a_stale_token_is_told_to_log_in_again() throws IOException {
         auth("UserChangePassword", PasswordRequest.newBuilder().setName("u").setPassword("new"));
         EtcdServer server = start(consort.group("a"), Map.of("buffers.limit.mb", "4"));
@@ -335,6 +342,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
+    @Tag("full")
     void a_remembered_login_admits_only_the_current_password_of_that_user() {
         logIn(a, "u", "secret");
         assertFails(EtcdError.AUTH_FAILED, () -> logIn(a, "u", "wrong"));

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
 import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -46,6 +47,7 @@ class FoundingTest {
 
     /** The real interval between the view and the vote is too short for a test, so the server is shown the earlier voters. */
     @Test
+    @Tag("full")
     void a_new_store_accepts_no_write_before_a_majority_votes() throws Exception {
         Group group = consort.group("a");
         AtomicBoolean isLearner = new AtomicBoolean(true);

@@ -25,6 +25,7 @@ import org.consort.etcd.proto.RequestOp;
 import org.consort.etcd.proto.TxnRequest;
 import org.consort.etcd.proto.TxnResponse;
 import org.consort.etcd.proto.WatchResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KvTest extends ThreeServers {
@@ -154,6 +155,7 @@ class KvTest extends ThreeServers {
     }
 
     @Test
+    @Tag("full")
     void a_member_that_is_cut_off_serves_only_clients_that_accept_stale_data() {
         a.put("k", "old");
         b.range(rangeOf("k", ""));

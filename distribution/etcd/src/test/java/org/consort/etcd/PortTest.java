@@ -45,12 +45,14 @@ import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** JSON and TLS on the port of gRPC, and the settings of that port. */
+@Tag("full")
 class PortTest extends ThreeServers {
 
     private final HttpClient http = HttpClient.newHttpClient();

@@ -11,10 +11,12 @@ import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
 import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A group on disk, whose members recover from their logs. */
+@Tag("full")
 class RecoveryTest {
 
     private static final WatchRequest.Builder WATCH = WatchRequest.newBuilder()

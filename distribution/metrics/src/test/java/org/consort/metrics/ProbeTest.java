@@ -16,6 +16,7 @@ import org.consort.control.InlineHandler;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ProbeTest {
@@ -82,6 +83,7 @@ class ProbeTest {
     }
 
     @Test
+    @Tag("full")
     void an_answer_comes_in_time_even_if_a_question_never_ends() {
         CountDownLatch never = new CountDownLatch(1);
         for (int i = 0; i < 2; i++) {

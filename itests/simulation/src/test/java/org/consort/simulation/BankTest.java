@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
@@ -18,8 +17,10 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A bank on the database, while members crash, pause, join, are cut off, and change their stack. Planted flaws are caught. */
@@ -33,7 +34,7 @@ class BankTest {
     @Test
     void a_bank_passes_fixed_seeds() {
         int[] done = new int[3];
-        LongStream.rangeClosed(1, Long.getLong("consort.banks", 60)).forEach(seed -> {
+        Seeds.fixed(60).forEach(seed -> {
             BankWorkload bank = new BankWorkload(seed, BankFlaw.NONE);
             pass(bank, seed);
             done[0] += bank.serial.size();
@@ -41,7 +42,8 @@ class BankTest {
             done[2] += bank.watches.size();
         });
         assertTrue(
-                done[0] > 5_000 && done[1] > 200 && done[2] > 5_000, List.of(done[0], done[1], done[2]) + " looked at");
+                done[0] > Seeds.scaled(5_000) && done[1] > Seeds.scaled(200) && done[2] > Seeds.scaled(5_000),
+                List.of(done[0], done[1], done[2]) + " looked at");
     }
 
     /** A machine that had been saved for an update was told that it may read, and got nothing of the log any more. */
@@ -51,29 +53,31 @@ class BankTest {
     }
 
     @Test
+    @Tag("full")
     void a_bank_passes_fresh_seeds() {
-        long first = System.currentTimeMillis() << 10;
-        System.out.println("bank: fresh seeds from " + first);
-        LongStream.range(first, first + Long.getLong("consort.fresh", 200) / 20)
-                .forEach(seed -> pass(new BankWorkload(seed, BankFlaw.NONE), seed));
+        Seeds.fresh("bank", 10).forEach(seed -> pass(new BankWorkload(seed, BankFlaw.NONE), seed));
     }
 
     @Test
+    @Tag("full")
     void a_stale_token_that_is_taken_is_caught() {
         caught(BankFlaw.TAKES_STALE_TOKENS, "LockSafety");
     }
 
     @Test
+    @Tag("full")
     void a_read_of_what_a_member_has_is_caught() {
         caught(BankFlaw.READS_WHAT_IT_HAS, "StrictSerializability");
     }
 
     @Test
+    @Tag("full")
     void a_condition_that_is_ignored_is_caught() {
         caught(BankFlaw.IGNORES_CONDITIONS, "StrictSerializability");
     }
 
     @Test
+    @Tag("full")
     void a_watch_that_forgets_where_it_was_is_caught() {
         caught(BankFlaw.FORGETS_WATCHES, "WatchCompleteness");
     }

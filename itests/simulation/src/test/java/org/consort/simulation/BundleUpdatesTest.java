@@ -7,7 +7,9 @@ import java.util.stream.LongStream;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Modules of nodes are updated in place. */
 class BundleUpdatesTest {
 
-    private static final long SEEDS = Long.getLong("consort.replaced", 100);
+    private static final long SEEDS = Seeds.scaled(100);
 
     @ParameterizedTest
     @EnumSource(Fault.Part.class)
@@ -39,7 +41,7 @@ class BundleUpdatesTest {
      */
     @Test
     void ports_that_are_closed_while_transports_are_replaced_prove_no_deaths() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(10); seed++) {
             RingRuns.whole(Schedule.quiet(seed, 3)
                             .load(new Schedule.Load(2_000, 5_000, 100, 1))
                             .faults(
@@ -137,7 +139,8 @@ class BundleUpdatesTest {
     }
 
     @Test
+    @Tag("full")
     void whole_nodes_pass_fresh_seeds_while_their_modules_are_replaced() {
-        Seeds.passFresh("replaced", RingRuns.REPLACED, Long.getLong("consort.replaced.fresh", 20));
+        Seeds.fresh("replaced", 20).forEach(RingRuns.REPLACED::pass);
     }
 }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.consort.ProtocolStack;
 import org.consort.collectives.FailureMode;
 import org.consort.collectives.machine.CollectivesFactory;
@@ -21,6 +20,7 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,10 +34,8 @@ class CollectivesTest {
     @ParameterizedTest
     @EnumSource
     void every_operation_ends_the_same_way_at_all_members(FailureMode mode) {
-        long seeds = Long.getLong("consort.collectives", 1);
-        long fresh = System.currentTimeMillis() << 10;
-        System.out.println("collectives: fresh seeds from " + fresh);
-        int failed = LongStream.concat(LongStream.rangeClosed(1, seeds), LongStream.range(fresh, fresh + 1))
+        long seeds = Seeds.scaled(1);
+        int failed = Seeds.fixedAndFresh("collectives", 1, 1)
                 .mapToInt(seed -> pass(mode, seed * 5 + mode.ordinal()))
                 .sum();
         System.out.println("collectives: " + failed + " failed operations under " + mode);

@@ -13,6 +13,7 @@ import org.consort.ring.RingFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +33,7 @@ class CrashReportsTest {
     void right_after_a_stack_change() {
         ProtocolStack next = new ProtocolStack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
         for (long gap = 10; gap <= 40; gap += 2) {
-            for (long seed = 1; seed <= 5; seed++) {
+            for (long seed = 1; seed <= Seeds.scaled(5); seed++) {
                 List<Schedule.Timed> faults = new ArrayList<>();
                 faults.add(at(1_000, new Fault.Restack("a", next)));
                 for (String who : List.of("b", "c")) {
@@ -48,7 +49,7 @@ class CrashReportsTest {
     @Test
     void after_a_stack_change_that_waited_for_a_bypassed_member() {
         ProtocolStack next = new ProtocolStack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
-        for (long seed = 1; seed <= 4; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(4); seed++) {
             List<Schedule.Timed> faults = List.of(
                     at(200, new Fault.Pause("c", 230)),
                     at(300, new Fault.Restack("a", next)),
@@ -61,7 +62,7 @@ class CrashReportsTest {
     /** The oldest member coordinates the view change, but was cut off when the reports came. */
     @Test
     void the_coordinator_missed_them() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(20); seed++) {
             List<Schedule.Timed> faults = new ArrayList<>();
             faults.add(at(1_000, new Fault.Split(Set.of("a"), 2_000)));
             for (String who : List.of("c", "d", "e")) {
@@ -75,7 +76,7 @@ class CrashReportsTest {
     @Test
     void the_coordinator_was_left_out() {
         for (long gap = 290; gap <= 390; gap += 50) {
-            for (long seed = 1; seed <= 12; seed++) {
+            for (long seed = 1; seed <= Seeds.scaled(12); seed++) {
                 List<Schedule.Timed> faults = new ArrayList<>();
                 faults.add(at(1_000, new Fault.Split(Set.of("b"), 900)));
                 faults.add(at(1_000, new Fault.DiskSlow("e", 600_000, 900)));

@@ -11,6 +11,7 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A group of two admits a third node, and the member that does not serve the joiner crashes meanwhile. The others continue, whichever frame was its last one. */
 class DeathWhileAdmittingTest {
 
-    private static final int RUNS = 150;
+    private static final int RUNS = Seeds.scaled(150, 14);
     private static final int JOIN_MILLIS = 1_000;
     /** For so long, the joiner hears only the other member, which then serves it. */
     private static final int CUT_MILLIS = 200;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,11 +18,10 @@ class DirectMessagesTest {
     @ParameterizedTest
     @EnumSource(names = {"TRANSPORTS", "GUARDED", "REPLACED", "FORCED", "DURABLE"})
     void messages_arrive_in_order_and_every_call_ends_with_a_true_outcome(QuorumRuns runs) {
-        long seeds = Long.getLong("consort.direct", 8);
-        long fresh = System.currentTimeMillis() << 10;
-        System.out.println("direct messages: fresh seeds from " + fresh);
+
         Map<String, Integer> outcomes = new TreeMap<>();
-        LongStream.concat(LongStream.rangeClosed(1, seeds), LongStream.range(fresh, fresh + seeds / 4))
+        // Fewer seeds do not produce every outcome.
+        LongStream.concat(LongStream.rangeClosed(1, Seeds.scaled(8, 8)), Seeds.fresh("direct messages", 2))
                 .forEach(seed -> {
                     DirectMessagesWorkload workload = new DirectMessagesWorkload(seed);
                     runs.run(seed, workload).orThrow("DirectMessagesTest, " + runs + ", seed " + seed);

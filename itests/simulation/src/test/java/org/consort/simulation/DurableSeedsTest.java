@@ -10,6 +10,8 @@ import org.consort.ring.RingFactory;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,18 +20,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Groups with logs on disk: all processes are killed, disks are full, slow, fail and flip bits; nothing acknowledged is lost. */
 class DurableSeedsTest {
 
-    static Stream<Long> chunks() {
-        return Seeds.chunks(Long.getLong("consort.durable", 500));
+    static Stream<Seeds.Chunk> chunks() {
+        return Seeds.chunks(500);
     }
 
-    static Stream<Long> moving() {
-        return Seeds.chunks(Long.getLong("consort.moving", 300));
+    static Stream<Seeds.Chunk> moving() {
+        return Seeds.chunks(300);
     }
 
     @ParameterizedTest
     @MethodSource("chunks")
-    void groups_outlive_all_their_processes(long chunk) {
-        Seeds.passChunk(QuorumRuns.DURABLE, chunk);
+    void groups_outlive_all_their_processes(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.DURABLE::pass);
     }
 
     /**
@@ -37,15 +39,15 @@ class DurableSeedsTest {
      * flipped header; a member that admits nobody; what a leader's disk never got.
      */
     @ParameterizedTest
-    @ValueSource(longs = {55, 84, 339, 342, 357, 1012, 1423, 61000416, 61005819})
+    @ValueSource(longs = {55, 84, 339, 342, 357, 412, 1012, 1423, 61000416, 61005819})
     void seeds_that_failed_once_pass(long seed) {
         QuorumRuns.DURABLE.pass(seed);
     }
 
     @ParameterizedTest
     @MethodSource("moving")
-    void logs_go_on_over_another_transport(long chunk) {
-        Seeds.passChunk(QuorumRuns.DURABLE_TRANSPORTS, chunk);
+    void logs_go_on_over_another_transport(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.DURABLE_TRANSPORTS::pass);
     }
 
     /**
@@ -62,7 +64,7 @@ class DurableSeedsTest {
     @Test
     void a_group_that_was_moved_to_disk_outlives_its_processes_whatever_is_configured() {
         ProtocolStack durable = new ProtocolStack("quorum", Map.of("storage", "durable"));
-        for (int seed = 1; seed <= 20; seed++) {
+        for (int seed = 1; seed <= Seeds.scaled(20); seed++) {
             Schedule schedule = Schedule.quiet(seed, 3)
                     .load(new Schedule.Load(2_500, 20_000, 100, 1))
                     .faults(
@@ -81,7 +83,8 @@ class DurableSeedsTest {
     }
 
     @Test
+    @Tag("full")
     void groups_outlive_all_their_processes_with_fresh_seeds() {
-        Seeds.passFresh("quorum DURABLE", QuorumRuns.DURABLE, Long.getLong("consort.fresh", 200) / 5);
+        Seeds.fresh("quorum DURABLE", 40).forEach(QuorumRuns.DURABLE::pass);
     }
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.consort.Force;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
@@ -23,7 +22,9 @@ import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group with its log on disk changes to a stack in memory, while its nodes crash. See ADR 55. */
@@ -91,6 +92,7 @@ class DurableToMemoryTest {
     }
 
     @Test
+    @Tag("full") // A sample of the seeds does not produce every kind of restart.
     void an_old_log_is_never_taken_for_the_current_state() {
         Set<Restart> seen = EnumSet.noneOf(Restart.class);
         for (long seed : seeds()) {
@@ -213,11 +215,7 @@ class DurableToMemoryTest {
     }
 
     private static long[] seeds() {
-        long count = Long.getLong("consort.forced", 60);
-        long fresh = System.currentTimeMillis() << 10;
-        System.out.println("DurableToMemoryTest: fresh seeds from " + fresh);
-        return LongStream.concat(LongStream.rangeClosed(1, count), LongStream.range(fresh, fresh + count / 6))
-                .toArray();
+        return Seeds.fixedAndFresh("DurableToMemoryTest", 60, 10).toArray();
     }
 
     private static Schedule.Timed at(long millis, Fault fault) {

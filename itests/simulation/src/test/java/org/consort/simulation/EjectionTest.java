@@ -11,6 +11,7 @@ import org.consort.simulation.ControlWorkload.Application;
 import org.consort.simulation.ControlWorkload.Flaw;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ class EjectionTest {
     }
 
     private static void pass(Flaw flaw) {
-        for (int seed = 1; seed <= 5; seed++) {
+        for (int seed = 1; seed <= Seeds.scaled(5); seed++) {
             String what = flaw + ", seed " + seed;
             ControlWorkload control = new ControlWorkload(flaw);
             ClusterSim.Plan plan = new ClusterSim.Plan(new RingFactory(), List.of(control), Map.of());

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
@@ -19,8 +18,10 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,14 +43,16 @@ class EquilibriumTest {
     @Test
     void each_kind_passes_fixed_seeds() {
         int[] done = new int[2];
-        LongStream.rangeClosed(1, Long.getLong("consort.equilibria", 20)).forEach(seed -> {
+        Seeds.fixed(20).forEach(seed -> {
             EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, EquilibriumFlaw.NONE);
             pass(equilibrium, seed);
             done[0] += equilibrium.latticeAgreement.size();
             done[1] += equilibrium.settledValuesAgree.size();
         });
         System.out.println("equilibrium: " + done[0] + " values learned, heard of " + done[1] + " settled");
-        assertTrue(done[0] > 150 && done[1] > 400, done[0] + " values learned, heard of " + done[1] + " settled");
+        assertTrue(
+                done[0] > Seeds.scaled(150) && done[1] > Seeds.scaled(400),
+                done[0] + " values learned, heard of " + done[1] + " settled");
     }
 
     /**
@@ -63,11 +66,9 @@ class EquilibriumTest {
     }
 
     @Test
+    @Tag("full")
     void each_kind_passes_fresh_seeds() {
-        long first = System.currentTimeMillis() << 10;
-        System.out.println("equilibrium: fresh seeds from " + first);
-        LongStream.range(first, first + Long.getLong("consort.fresh", 200) / 50)
-                .forEach(seed -> pass(new EquilibriumWorkload(seed, EquilibriumFlaw.NONE), seed));
+        Seeds.fresh("equilibrium", 4).forEach(seed -> pass(new EquilibriumWorkload(seed, EquilibriumFlaw.NONE), seed));
     }
 
     @ParameterizedTest
@@ -77,6 +78,7 @@ class EquilibriumTest {
         "ADDS_MASS, ExactMean",
         "STEPS_TOO_FAR, ApproximateAgreement"
     })
+    @Tag("full")
     void an_agreement_that_is_wrong_is_caught(EquilibriumFlaw flaw, String property) {
         for (long seed = 1; seed <= MOST_SEEDS; seed++) {
             EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, flaw);

@@ -18,6 +18,7 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The tables in {@code docs/guarantees.md} and {@code docs/operations.md}: how many members may fail. */
 class FailureTableTest {
 
-    private static final int SEEDS = 3;
+    private static final int SEEDS = Seeds.scaled(3);
     private static final long APART_MILLIS = 2_000;
 
     /** How members fail. With a report, processes crash; without one, machines fail. */

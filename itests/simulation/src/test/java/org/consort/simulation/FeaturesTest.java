@@ -19,9 +19,12 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,8 +39,8 @@ class FeaturesTest {
 
     @Test
     void features_pass_fixed_seeds() {
-        long seeds = Long.getLong("consort.features", 8);
-        Map<String, Integer> counts = pass(Long.getLong("consort.features.first", 1), seeds);
+        long seeds = Seeds.scaled(8, 3);
+        Map<String, Integer> counts = pass(LongStream.rangeClosed(1, seeds));
         for (String often :
                 List.of("committed INSTALL", "committed UPDATE", "committed REMOVE", "rolled back", "dry runs")) {
             assertTrue(counts.getOrDefault(often, 0) >= seeds, often + ": " + counts);
@@ -49,15 +52,20 @@ class FeaturesTest {
     }
 
     @Test
+    @Tag("full")
     void features_pass_fresh_seeds() {
-        long first = System.currentTimeMillis() << 10;
-        System.out.println("features: fresh seeds from " + first);
-        pass(first, Long.getLong("consort.fresh", 200) / 100);
+        pass(Seeds.fresh("features", 2));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "consort.seed", matches = "-?\\d+")
+    void replays_a_seed() {
+        pass(LongStream.of(Long.getLong("consort.seed")));
     }
 
     @Test
     void an_update_stops_when_the_last_member_that_it_selects_has_left() {
-        pass(22, 1);
+        pass(LongStream.of(22));
     }
 
     @Test
@@ -71,6 +79,7 @@ class FeaturesTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("full")
     void a_planted_flaw_is_caught(FeaturesFlaw flaw) {
         for (long seed = 1; seed <= MOST_SEEDS; seed++) {
             FeaturesRun run = new FeaturesRun(seed, flaw, true);
@@ -83,9 +92,9 @@ class FeaturesTest {
         fail(flaw.property + " does not catch " + flaw);
     }
 
-    private static Map<String, Integer> pass(long first, long seeds) {
+    private static Map<String, Integer> pass(LongStream seeds) {
         Map<String, Integer> counts = new TreeMap<>();
-        LongStream.range(first, first + seeds).forEach(seed -> {
+        seeds.forEach(seed -> {
             FeaturesRun run = new FeaturesRun(seed, FeaturesFlaw.NONE, true);
             SimResult result = simulate(run, schedule(seed), Trace.last(Integer.getInteger("consort.trace", 0)));
             Optional<String> violation =
@@ -97,8 +106,7 @@ class FeaturesTest {
                             result.events(),
                             result.virtualNanos(),
                             result.trace())
-                    .orThrow("-Dtest=FeaturesTest#features_pass_fixed_seeds -Dconsort.features=1 -Dconsort.trace=20000"
-                            + " -Dconsort.features.first=" + seed);
+                    .orThrow("-Dtest=FeaturesTest#replays_a_seed -Dconsort.trace=20000 -Dconsort.seed=" + seed);
             run.checker.counts.forEach((what, count) -> counts.merge(what, count, Integer::sum));
             counts.merge("rewound", run.checker.isRewound() ? 1 : 0, Integer::sum);
             counts.merge("blocked", run.isBlocked() ? 1 : 0, Integer::sum);

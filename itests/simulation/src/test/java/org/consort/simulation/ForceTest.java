@@ -16,6 +16,7 @@ import org.consort.testkit.check.SubmissionTag;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,7 +79,7 @@ class ForceTest {
 
     @Test
     void a_wedged_group_goes_on_with_those_that_are_left_and_keeps_all_that_they_had() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             SimResult result = run(
                     seed,
                     5,
@@ -100,7 +101,7 @@ class ForceTest {
     /** Whatever was delivered anywhere is held by three of four: so by one of the two remaining members, delivered there or not. */
     @Test
     void all_that_anybody_had_survives_the_loss_of_half_of_the_members() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(20, 2); seed++) {
             SimResult result = run(
                     seed,
                     4,
@@ -124,7 +125,7 @@ class ForceTest {
 
     @Test
     void members_that_come_back_while_it_is_forced_end_on_the_forced_line() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             // The side of three continues; that of two is wedged, and is forced right around the heal.
             SimResult result = run(
                     seed,
@@ -137,7 +138,7 @@ class ForceTest {
 
     @Test
     void of_two_forces_on_two_sides_one_line_is_left() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             SimResult result = run(
                     seed,
                     4,
@@ -151,7 +152,7 @@ class ForceTest {
 
     @Test
     void a_crash_in_the_middle_leaves_the_group_as_it_was_or_forced() {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(20, 2); seed++) {
             List<Schedule.Timed> faults = new ArrayList<>(List.of(
                     at(300, new Fault.Crash("a", false, -1)),
                     at(301, new Fault.Crash("b", false, -1)),
@@ -169,7 +170,7 @@ class ForceTest {
     /** A member that comes back alone finds the forced group; two that come back together first continue with the old log, and then give way. */
     @Test
     void members_that_come_back_with_their_logs_on_disk_join_the_forced_line() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             SimResult result = QuorumRuns.kept(Schedule.quiet(seed, 3)
                     .load(LOAD)
                     .faults(
@@ -185,7 +186,7 @@ class ForceTest {
     /** All processes were killed. Of three nodes, one has the log, but is in no view. The others do not return, or one of them has lost its disk. */
     @Test
     void a_node_that_can_not_recover_the_group_from_its_log_goes_on_with_it() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(10, 3); seed++) {
             Fault lost = seed % 3 == 0
                     ? new Fault.Kill("b", true, Fault.DiskFate.EMPTIED, 200)
                     : new Fault.Crash("b", false, -1);
@@ -207,7 +208,7 @@ class ForceTest {
     @ParameterizedTest
     @ValueSource(strings = {"a", "b", "c"})
     void a_node_that_goes_on_with_its_log_keeps_the_entries_of_all_members(String last) {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             List<Schedule.Timed> faults = new ArrayList<>();
             for (String who : List.of("a", "b", "c")) {
                 faults.add(at(600, new Fault.Crash(who, false, who.equals(last) ? 200 : -1)));
@@ -229,7 +230,7 @@ class ForceTest {
     /** All members of one side had restarted and met the other side. They gave up their logs to join it, and were refused for having them. */
     @Test
     void members_on_disk_give_way_though_those_that_let_them_in_die() {
-        for (long seed = 1; seed <= Long.getLong("consort.forced", 60); seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             SeededRandom random = new SeededRandom(seed);
             List<Schedule.Timed> faults = new ArrayList<>(List.of(
                     at(300, new Fault.Split(Set.of("a", "b"), 2_500)),
@@ -250,17 +251,17 @@ class ForceTest {
 
     @Test
     void groups_that_are_forced_amid_all_faults_pass_fixed_seeds() {
-        for (long seed = 1; seed <= Long.getLong("consort.forced", 60); seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             QuorumRuns.FORCED.pass(seed);
         }
     }
 
     @Test
     void groups_on_disk_that_are_forced_amid_all_faults_pass_fixed_seeds() {
-        for (long seed = 1; seed <= Long.getLong("consort.forced", 60); seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             QuorumRuns.FORCED_DURABLE.pass(seed);
         }
-        Seeds.passFresh("quorum FORCED_DURABLE", QuorumRuns.FORCED_DURABLE, Long.getLong("consort.fresh", 200) / 10);
+        Seeds.fresh("quorum FORCED_DURABLE", 20).forEach(QuorumRuns.FORCED_DURABLE::pass);
     }
 
     /**

@@ -3,6 +3,7 @@ package org.consort.simulation;
 import java.util.List;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,7 +16,7 @@ class FullDiskLeaverTest {
 
     @Test
     void a_member_that_leaves_waits_for_its_full_disk() {
-        for (long later = 0; later < 8; later++) {
+        for (long later = 0; later < Seeds.scaled(8); later++) {
             for (String who : List.of("b", "c", "d", "e")) {
                 Schedule schedule = Schedule.quiet(later, 5)
                         .load(LOAD)

@@ -9,7 +9,9 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +22,7 @@ class GracefulLeaveTest {
     @Test
     void one_that_leaves_a_group_of_two_is_sure_that_the_other_goes_on() {
         for (String leaver : List.of("a", "b")) {
-            for (int seed = 1; seed <= 10; seed++) {
+            for (int seed = 1; seed <= Seeds.scaled(10); seed++) {
                 Fault.Leave leave = new Fault.Leave(leaver);
                 SimResult result = RingRuns.whole(Schedule.quiet(seed, 2).faults(new Schedule.Timed(100, leave)));
                 result.orThrow("seed " + seed);
@@ -32,6 +34,7 @@ class GracefulLeaveTest {
 
     @ParameterizedTest
     @CsvSource({"1, 0, 1", "2, 20, 1", "3, 0, 2"})
+    @Tag("full")
     void the_others_continue_when_half_of_forty_members_leave_at_once(long seed, int first, int step) {
         List<String> leavers = IntStream.range(0, 20)
                 .mapToObj(i -> RandomSchedules.name(first + i * step))

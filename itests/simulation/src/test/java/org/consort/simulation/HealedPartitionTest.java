@@ -13,6 +13,7 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class HealedPartitionTest {
     /** As when a switch restarts. */
     @Test
     void after_all_links_were_cut() {
-        for (long seed = 1; seed <= 250; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
             List<Schedule.Timed> cuts = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 cuts.add(new Schedule.Timed(1_000, new Fault.Split(Set.of(RandomSchedules.name(i)), CUT_MILLIS)));
@@ -40,7 +41,7 @@ class HealedPartitionTest {
     /** Only some members notice the outage. The first link that returns is one to a machine that fails soon after. */
     @Test
     void after_an_outage_that_lasts_as_long_as_a_member_may_be_silent() {
-        for (long seed = 1; seed <= 250; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
             Random random = new Random(seed);
             String lost = lost(seed, 3);
             String first = lost(seed + 1, 3);
@@ -63,7 +64,7 @@ class HealedPartitionTest {
     @Test
     void while_links_come_back_one_after_the_other() {
         List<String> names = List.of("a", "b", "c");
-        for (long seed = 1; seed <= 250; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
             Random random = new Random(seed);
             String lost = lost(seed, 3);
             String unheard = names.get((int) (seed + 1) % 3);
@@ -87,7 +88,7 @@ class HealedPartitionTest {
     @Test
     void members_in_a_chain_wait_for_links() {
         int small = 0;
-        for (long seed = 1; seed <= 50; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(50); seed++) {
             List<Schedule.Timed> cuts = new ArrayList<>();
             for (int from = 0; from < 5; from++) {
                 for (int to = 0; to < 5; to++) {
@@ -112,12 +113,14 @@ class HealedPartitionTest {
                     .orElse(5);
             small += fewest < 3 ? 1 : 0;
         }
-        assertTrue(small <= 5, small + " of 50 groups had views of fewer than three members");
+        assertTrue(
+                small <= Seeds.scaled(5),
+                small + " of " + Seeds.scaled(50) + " groups had views of fewer than three members");
     }
 
     @Test
     void after_an_even_split() {
-        for (long seed = 1; seed <= 150; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(150); seed++) {
             pass(seed, 4, List.of(new Schedule.Timed(1_000, new Fault.Split(Set.of("a", "c"), CUT_MILLIS))));
         }
     }

@@ -18,6 +18,7 @@ import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Nodes that still have their state receive only what they have missed, and then have the same state as the others. */
 class IncrementalRejoinTest {
 
-    private static final long SEEDS = Long.getLong("consort.incremental", 3);
+    /** The seed selects one of three ways to stop. */
+    private static final long SEEDS = Seeds.scaled(3, 3);
+
     private static final Schedule.Load LOAD = new Schedule.Load(2_500, 20_000, 100, 0.8);
 
     /** Counts the transfers of a run. */

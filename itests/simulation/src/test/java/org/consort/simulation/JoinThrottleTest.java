@@ -25,6 +25,7 @@ import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node joins over a link that is slower than the group's writes. */
 class JoinThrottleTest {
 
-    private static final long SEEDS = Long.getLong("consort.throttle", 1);
+    private static final long SEEDS = Seeds.scaled(1);
     private static final String LOWEST = "16384";
     private static final Schedule.Timed[] SLOW_JOINER = {
         new Schedule.Timed(0, new Fault.Throttle("d", 200_000, 60_000)), new Schedule.Timed(100, new Fault.Join("d"))

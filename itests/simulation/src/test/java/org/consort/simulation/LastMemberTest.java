@@ -11,6 +11,7 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +25,7 @@ class LastMemberTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
     void the_last_member_continues_when_the_others_are_back(int members) {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(20); seed++) {
             Map<String, Long> delivered = run(seed, members, new Fault.Crash("", false, RESTART_MILLIS), 0);
 
             long incarnations =
@@ -37,7 +38,7 @@ class LastMemberTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 5, 20, 60, 200, 1_000})
     void the_last_member_continues_at_once_when_the_processes_of_the_others_crash(long gapMillis) {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(20, 4); seed++) {
             int members = 2 + (int) seed % 4;
             Map<String, Long> delivered = run(seed, members, new Fault.Crash("", true, -1), gapMillis);
 

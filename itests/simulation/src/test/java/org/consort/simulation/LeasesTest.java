@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.reflect.Proxy;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import org.consort.Group;
 import org.consort.database.machine.DatabaseFactory;
 import org.consort.spi.ByteWriter;
@@ -14,6 +13,7 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
 import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,21 +27,16 @@ class LeasesTest {
 
     @Test
     void a_lease_expires_whole_and_never_early() {
-        long fresh = System.currentTimeMillis() << 10;
-        System.out.println("leases: fresh seeds from " + fresh);
-        LongStream.concat(
-                        LongStream.rangeClosed(1, Long.getLong("consort.leases", 8)),
-                        LongStream.range(fresh, fresh + 2))
-                .forEach(seed -> {
-                    LeasesWorkload workload = new LeasesWorkload();
-                    ClusterSim.runOnce(
-                                    CollectivesTest.plan(seed, new DatabaseFactory()),
-                                    CollectivesTest.schedule(seed),
-                                    Trace.none(),
-                                    workload)
-                            .orThrow("LeasesTest, seed " + seed);
-                    assertEquals(Optional.empty(), workload.violation(), "seed " + seed);
-                });
+        Seeds.fixedAndFresh("leases", 8, 2).forEach(seed -> {
+            LeasesWorkload workload = new LeasesWorkload();
+            ClusterSim.runOnce(
+                            CollectivesTest.plan(seed, new DatabaseFactory()),
+                            CollectivesTest.schedule(seed),
+                            Trace.none(),
+                            workload)
+                    .orThrow("LeasesTest, seed " + seed);
+            assertEquals(Optional.empty(), workload.violation(), "seed " + seed);
+        });
     }
 
     @ParameterizedTest

@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the documents of the shared memory permit is seen, and what they forbid is not. */
 class LitmusTest {
 
-    private static final long SEEDS = Long.getLong("consort.litmus", 40);
+    /** Some permitted results are too rare for fewer seeds. */
+    private static final long SEEDS = Seeds.scaled(40, 40);
 
     @Test
+    @Tag("full")
     void what_a_mode_permits_is_seen_and_what_it_forbids_never_is() {
         Map<String, Integer> rounds = LitmusModel.counts();
         Map<String, Integer> seen = LitmusModel.counts();

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.consort.ProtocolStack;
 import org.consort.quorum.QuorumFactory;
 import org.consort.ring.RingFactory;
@@ -19,8 +18,10 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +36,7 @@ class MemoryTest {
     @Test
     void a_shared_memory_passes_fixed_seeds() {
         int[] done = new int[3];
-        LongStream.rangeClosed(1, Long.getLong("consort.memories", 40)).forEach(seed -> {
+        Seeds.fixed(40).forEach(seed -> {
             MemoryWorkload memory = new MemoryWorkload(seed, MemoryFlaw.NONE);
             pass(memory, seed);
             done[0] += memory.order.size();
@@ -44,16 +45,14 @@ class MemoryTest {
         });
         System.out.println("memory: " + List.of(done[0], done[1], done[2]));
         assertTrue(
-                done[0] > 30_000 && done[1] > 5_000 && done[2] > 200,
+                done[0] > Seeds.scaled(30_000) && done[1] > Seeds.scaled(5_000) && done[2] > Seeds.scaled(200),
                 List.of(done[0], done[1], done[2]) + " looked at");
     }
 
     @Test
+    @Tag("full")
     void a_shared_memory_passes_fresh_seeds() {
-        long first = System.currentTimeMillis() << 10;
-        System.out.println("memory: fresh seeds from " + first);
-        LongStream.range(first, first + Long.getLong("consort.fresh", 200) / 20)
-                .forEach(seed -> pass(new MemoryWorkload(seed, MemoryFlaw.NONE), seed));
+        Seeds.fresh("memory", 10).forEach(seed -> pass(new MemoryWorkload(seed, MemoryFlaw.NONE), seed));
     }
 
     @ParameterizedTest
@@ -66,6 +65,7 @@ class MemoryTest {
         "OPENS_EARLY, Barrier",
         "FORGETS_WATCHES, WatchCompleteness"
     })
+    @Tag("full")
     void a_memory_that_is_wrong_is_caught(MemoryFlaw flaw, String property) {
         for (long seed = 1; seed <= MOST_SEEDS; seed++) {
             MemoryWorkload memory = new MemoryWorkload(seed, flaw);

@@ -1,6 +1,8 @@
 package org.consort.simulation;
 
 import java.util.stream.Stream;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -12,26 +14,26 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class MinorityLossTest {
 
-    static Stream<Long> chunks() {
-        return Seeds.chunks(Long.getLong("consort.minority", 150));
+    static Stream<Seeds.Chunk> chunks() {
+        return Seeds.chunks(200);
     }
 
     @ParameterizedTest
     @MethodSource("chunks")
-    void a_group_on_the_ring_continues(long chunk) {
-        Seeds.passChunk(RingRuns.MINORITY_LOSS, chunk);
+    void a_group_on_the_ring_continues(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.MINORITY_LOSS::pass);
     }
 
     @ParameterizedTest
     @MethodSource("chunks")
-    void a_group_on_the_quorum_protocol_continues(long chunk) {
-        Seeds.passChunk(QuorumRuns.MINORITY_LOSS, chunk);
+    void a_group_on_the_quorum_protocol_continues(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.MINORITY_LOSS::pass);
     }
 
     @ParameterizedTest
     @MethodSource("chunks")
-    void a_group_with_logs_on_disk_continues(long chunk) {
-        Seeds.passChunk(QuorumRuns.DURABLE_MINORITY_LOSS, chunk);
+    void a_group_with_logs_on_disk_continues(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.DURABLE_MINORITY_LOSS::pass);
     }
 
     /**
@@ -54,17 +56,25 @@ class MinorityLossTest {
     }
 
     @Test
+    @Tag("full")
     void a_group_continues_with_fresh_seeds() {
-        long count = Long.getLong("consort.fresh", 200) / 5;
-        Seeds.passFresh("ring MINORITY_LOSS", RingRuns.MINORITY_LOSS, count);
-        Seeds.passFresh("quorum MINORITY_LOSS", QuorumRuns.MINORITY_LOSS, count);
-        Seeds.passFresh("quorum DURABLE_MINORITY_LOSS", QuorumRuns.DURABLE_MINORITY_LOSS, count);
+        int count = 40;
+        Seeds.fresh("ring MINORITY_LOSS", count).forEach(RingRuns.MINORITY_LOSS::pass);
+        Seeds.fresh("quorum MINORITY_LOSS", count).forEach(QuorumRuns.MINORITY_LOSS::pass);
+        Seeds.fresh("quorum DURABLE_MINORITY_LOSS", count).forEach(QuorumRuns.DURABLE_MINORITY_LOSS::pass);
     }
 
     /** A divergence log had filled the disk, so the node returned without its last view. */
     @Test
     void a_seed_that_failed_once_in_an_adverse_environment_passes() {
         RingRuns.ADVERSE.pass(1_841_327_042_436_887L);
+    }
+
+    /** A refused connection proved a death (1). The ring counted members that it then left out (4). A restarted node ignored its last view (24). */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 4, 24})
+    void seeds_that_catch_earlier_bugs_pass(long seed) {
+        RingRuns.ADVERSE.pass(seed);
     }
 
     /** Two members were excluded one after the other, and the rest died. Each of the two waited for the other. */
@@ -80,7 +90,7 @@ class MinorityLossTest {
     @ParameterizedTest
     @MethodSource("adverse")
     void a_group_continues_in_an_adverse_environment(Runs runs) {
-        Seeds.passChunk(runs, 0);
-        Seeds.passFresh(runs.getClass().getSimpleName() + " " + runs, runs, Long.getLong("consort.fresh", 200) / 10);
+        Seeds.fixed(100).forEach(runs::pass);
+        Seeds.fresh(runs.getClass().getSimpleName() + " " + runs, 20).forEach(runs::pass);
     }
 }

@@ -18,8 +18,10 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicated services, while objects come and go, and members crash, pause, join, are cut off, and change their stack. Planted flaws are caught. */
@@ -32,7 +34,7 @@ class NotesTest {
     @Test
     void services_pass_fixed_seeds() {
         long[] done = new long[4];
-        long seeds = Long.getLong("consort.notes", 40);
+        long seeds = Seeds.scaled(40);
         long first = Long.getLong("consort.notes.first", 1);
         LongStream.range(first, first + seeds).forEach(seed -> {
             NotesWorkload notes = new NotesWorkload(seed, NotesFlaw.NONE);
@@ -51,29 +53,31 @@ class NotesTest {
     }
 
     @Test
+    @Tag("full")
     void services_pass_fresh_seeds() {
-        long first = System.currentTimeMillis() << 10;
-        System.out.println("notes: fresh seeds from " + first);
-        LongStream.range(first, first + Long.getLong("consort.fresh", 200) / 20)
-                .forEach(seed -> pass(new NotesWorkload(seed, NotesFlaw.NONE), seed));
+        Seeds.fresh("notes", 10).forEach(seed -> pass(new NotesWorkload(seed, NotesFlaw.NONE), seed));
     }
 
     @Test
+    @Tag("full")
     void an_answer_before_the_log_has_it_is_caught() {
         caught(NotesFlaw.TELLS_TOO_SOON);
     }
 
     @Test
+    @Tag("full")
     void a_call_that_is_executed_again_after_a_takeover_is_caught() {
         caught(NotesFlaw.REPEATS_AFTER_TAKEOVER);
     }
 
     @Test
+    @Tag("full")
     void a_snapshot_without_the_queued_calls_is_caught() {
         caught(NotesFlaw.FORGETS_QUEUED_CALLS);
     }
 
     @Test
+    @Tag("full")
     void an_object_that_misses_a_call_is_caught() {
         caught(NotesFlaw.SKIPS_CALLS);
     }

@@ -1,6 +1,8 @@
 package org.consort.simulation;
 
 import java.util.stream.Stream;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -12,26 +14,26 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class PowerLossTest {
 
-    static Stream<Long> chunks() {
-        return Seeds.chunks(Long.getLong("consort.power", 200));
+    static Stream<Seeds.Chunk> chunks() {
+        return Seeds.chunks(200);
     }
 
     @ParameterizedTest
     @MethodSource("chunks")
-    void the_group_on_the_ring_is_not_founded_again(long chunk) {
-        Seeds.passChunk(RingRuns.POWER_LOSS, chunk);
+    void the_group_on_the_ring_is_not_founded_again(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.POWER_LOSS::pass);
     }
 
     @ParameterizedTest
     @MethodSource("chunks")
-    void the_group_on_the_quorum_protocol_is_not_founded_again(long chunk) {
-        Seeds.passChunk(QuorumRuns.POWER_LOSS, chunk);
+    void the_group_on_the_quorum_protocol_is_not_founded_again(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.POWER_LOSS::pass);
     }
 
     @ParameterizedTest
     @MethodSource("chunks")
-    void a_group_with_logs_on_disk_is_not_founded_again(long chunk) {
-        Seeds.passChunk(QuorumRuns.DURABLE_SEEDS, chunk);
+    void a_group_with_logs_on_disk_is_not_founded_again(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.DURABLE_SEEDS::pass);
     }
 
     /**
@@ -59,8 +61,9 @@ class PowerLossTest {
     }
 
     @Test
+    @Tag("full")
     void no_group_is_founded_again_with_fresh_seeds() {
-        Seeds.passFresh("ring POWER_LOSS", RingRuns.POWER_LOSS, Long.getLong("consort.fresh", 200) / 5);
-        Seeds.passFresh("quorum DURABLE_SEEDS", QuorumRuns.DURABLE_SEEDS, Long.getLong("consort.fresh", 200) / 5);
+        Seeds.fresh("ring POWER_LOSS", 40).forEach(RingRuns.POWER_LOSS::pass);
+        Seeds.fresh("quorum DURABLE_SEEDS", 40).forEach(QuorumRuns.DURABLE_SEEDS::pass);
     }
 }

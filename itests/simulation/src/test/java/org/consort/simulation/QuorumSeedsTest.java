@@ -1,36 +1,38 @@
 package org.consort.simulation;
 
 import java.util.stream.Stream;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class QuorumSeedsTest {
 
-    static Stream<Long> bare() {
-        return Seeds.chunks(Long.getLong("consort.bare", 2_000));
+    static Stream<Seeds.Chunk> bare() {
+        return Seeds.chunks(2_000);
     }
 
-    static Stream<Long> world() {
-        return Seeds.chunks(Long.getLong("consort.world", 100));
+    static Stream<Seeds.Chunk> world() {
+        return Seeds.chunks(100);
     }
 
     @ParameterizedTest
     @MethodSource("bare")
-    void bare_machines_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(QuorumRuns.BARE, chunk);
+    void bare_machines_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.BARE::pass);
     }
 
     @ParameterizedTest
     @MethodSource("world")
-    void whole_nodes_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(QuorumRuns.WORLD, chunk);
+    void whole_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.WORLD::pass);
     }
 
     @ParameterizedTest
     @MethodSource("world")
-    void groups_go_from_ring_to_quorum_and_back(long chunk) {
-        Seeds.passChunk(QuorumRuns.PROTOCOLS, chunk);
+    void groups_go_from_ring_to_quorum_and_back(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.PROTOCOLS::pass);
     }
 
     /** A voter died while another one, which the group could not spare, wanted to leave. */
@@ -94,14 +96,14 @@ class QuorumSeedsTest {
 
     @ParameterizedTest
     @MethodSource("world")
-    void groups_move_from_one_transport_to_another_and_back(long chunk) {
-        Seeds.passChunk(QuorumRuns.TRANSPORTS, chunk);
+    void groups_move_from_one_transport_to_another_and_back(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.TRANSPORTS::pass);
     }
 
     @Test
     void groups_go_from_level_to_level_and_from_secret_to_secret() {
-        Seeds.passChunk(QuorumRuns.GUARDED, 0);
-        Seeds.passFresh("quorum GUARDED", QuorumRuns.GUARDED, Long.getLong("consort.fresh.guarded", 30));
+        Seeds.fixed(100).forEach(QuorumRuns.GUARDED::pass);
+        Seeds.fresh("quorum GUARDED", 30).forEach(QuorumRuns.GUARDED::pass);
     }
 
     /**
@@ -114,12 +116,14 @@ class QuorumSeedsTest {
     }
 
     @Test
+    @Tag("full")
     void bare_machines_pass_fresh_seeds() {
-        Seeds.passFresh("quorum BARE", QuorumRuns.BARE, Long.getLong("consort.fresh", 200));
+        Seeds.fresh("quorum BARE", 200).forEach(QuorumRuns.BARE::pass);
     }
 
     @Test
+    @Tag("full")
     void whole_nodes_pass_fresh_seeds() {
-        Seeds.passFresh("quorum WORLD", QuorumRuns.WORLD, Long.getLong("consort.fresh", 200) / 50);
+        Seeds.fresh("quorum WORLD", 4).forEach(QuorumRuns.WORLD::pass);
     }
 }

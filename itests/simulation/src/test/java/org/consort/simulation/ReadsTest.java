@@ -26,7 +26,9 @@ import org.consort.testkit.check.Property;
 import org.consort.testkit.sim.ProtocolSim;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,43 +38,44 @@ class ReadsTest {
 
     private static final int MOST_SEEDS = 300;
 
-    static Stream<Long> bare() {
-        return Seeds.chunks(Long.getLong("consort.reads", 300));
+    static Stream<Seeds.Chunk> bare() {
+        return Seeds.chunks(300);
     }
 
-    static Stream<Long> whole() {
-        return Seeds.chunks(Long.getLong("consort.readers", 100));
-    }
-
-    @ParameterizedTest
-    @MethodSource("bare")
-    void bare_rings_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(RingRuns.READS, chunk);
+    static Stream<Seeds.Chunk> whole() {
+        return Seeds.chunks(100);
     }
 
     @ParameterizedTest
     @MethodSource("bare")
-    void bare_quorums_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(QuorumRuns.READS, chunk);
+    void bare_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.READS::pass);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bare")
+    void bare_quorums_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.READS::pass);
     }
 
     @ParameterizedTest
     @MethodSource("whole")
-    void whole_nodes_on_rings_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(RingRuns.READERS, chunk);
+    void whole_nodes_on_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.READERS::pass);
     }
 
     @ParameterizedTest
     @MethodSource("whole")
-    void whole_nodes_that_change_their_protocol_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(QuorumRuns.READERS, chunk);
+    void whole_nodes_that_change_their_protocol_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(QuorumRuns.READERS::pass);
     }
 
     @Test
+    @Tag("full")
     void bare_machines_pass_fresh_seeds() {
-        long count = Long.getLong("consort.fresh", 200) / 5;
-        Seeds.passFresh("ring READS", RingRuns.READS, count);
-        Seeds.passFresh("quorum READS", QuorumRuns.READS, count);
+        int count = 40;
+        Seeds.fresh("ring READS", count).forEach(RingRuns.READS::pass);
+        Seeds.fresh("quorum READS", count).forEach(QuorumRuns.READS::pass);
     }
 
     /** Bugs that are planted in a machine. */

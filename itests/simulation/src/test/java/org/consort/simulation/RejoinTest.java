@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -20,6 +19,7 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +30,7 @@ class RejoinTest {
 
     @Test
     void registered_types_keep_executing_at_members_that_rejoin_under_load() {
-        LongStream.rangeClosed(1, Long.getLong("consort.rejoins", 20)).forEach(RejoinTest::pass);
+        Seeds.fixed(20).forEach(RejoinTest::pass);
     }
 
     private static void pass(long seed) {

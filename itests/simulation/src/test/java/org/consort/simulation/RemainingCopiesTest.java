@@ -14,6 +14,7 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A blocked group in memory continues with what is left of its state when all others are back without any. */
 class RemainingCopiesTest {
 
-    private static final int SEEDS = 10;
+    private static final int SEEDS = Seeds.scaled(10);
 
     /** The votes of the dead majority are lost with their processes. */
     @ParameterizedTest

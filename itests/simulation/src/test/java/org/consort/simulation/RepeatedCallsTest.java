@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.consort.service.Replicated;
 import org.consort.service.Services;
 import org.consort.services.machine.ServicesFactory;
@@ -23,6 +22,7 @@ import org.consort.spi.service.ServiceInvoker;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,23 +110,20 @@ class RepeatedCallsTest {
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
     void each_id_is_executed_once_and_always_has_the_same_result(String algorithm) {
-        long fresh = System.currentTimeMillis() << 10;
-        System.out.println("repeated calls: fresh seed " + fresh);
-        LongStream.concat(LongStream.rangeClosed(1, Long.getLong("consort.repeats", 2)), LongStream.of(fresh))
-                .forEach(seed -> {
-                    ClusterSim.Plan plan = CollectivesTest.plan(seed, new ServicesFactory());
-                    Clients clients = new Clients(seed, algorithm);
-                    ClusterSim.runOnce(plan, CollectivesTest.schedule(seed), Trace.none(), clients)
-                            .orThrow("RepeatedCallsTest, seed " + seed);
-                    assertEquals(
-                            IntStream.rangeClosed(1, CALLS)
-                                    .mapToObj(BigDecimal::valueOf)
-                                    .toList(),
-                            clients.results.values().stream()
-                                    .flatMap(Set::stream)
-                                    .sorted()
-                                    .toList(),
-                            "seed " + seed);
-                });
+        Seeds.fixedAndFresh("repeated calls", 2, 1).forEach(seed -> {
+            ClusterSim.Plan plan = CollectivesTest.plan(seed, new ServicesFactory());
+            Clients clients = new Clients(seed, algorithm);
+            ClusterSim.runOnce(plan, CollectivesTest.schedule(seed), Trace.none(), clients)
+                    .orThrow("RepeatedCallsTest, seed " + seed);
+            assertEquals(
+                    IntStream.rangeClosed(1, CALLS)
+                            .mapToObj(BigDecimal::valueOf)
+                            .toList(),
+                    clients.results.values().stream()
+                            .flatMap(Set::stream)
+                            .sorted()
+                            .toList(),
+                    "seed " + seed);
+        });
     }
 }

@@ -17,6 +17,7 @@ import org.consort.spi.model.Model;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /** Members report trouble while it lasts, and only then. */
@@ -55,7 +56,7 @@ class ReportedStateTest {
 
     @Test
     void nobody_is_blocked_while_nodes_join() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(10); seed++) {
             Schedule schedule = Schedule.quiet(seed, 3).faults(new Schedule.Timed(100, new Fault.Join("d")));
             ClusterSim.run(new ClusterSim.Plan(new RingFactory(), List.of(hearing), Map.of()), schedule)
                     .orThrow("ReportedStateTest");

@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.consort.View;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.NetworkConditions;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,12 @@ class RetainedStateTest {
 
     private static Schedule.Timed at(long millis, Fault fault) {
         return new Schedule.Timed(millis, fault);
+    }
+
+    private static List<Long> moments(long fromMillis, long toMillis, long stepMillis) {
+        return Seeds.sample(LongStream.iterate(fromMillis, at -> at < toMillis, at -> at + stepMillis)
+                .boxed()
+                .toList());
     }
 
     private static Fault crash(String who, long restartMillis) {
@@ -35,7 +43,7 @@ class RetainedStateTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_member_that_continued_with_the_remaining_copies_crashes(boolean isRing) {
-        for (long then = 2_500; then < 4_500; then += 25) {
+        for (long then : moments(2_500, 4_500, 25)) {
             List<Schedule.Timed> faults = new ArrayList<>();
             if (isRing) {
                 faults.add(at(200, new Fault.Split(Set.of("a", "b"), 1_500)));
@@ -51,7 +59,7 @@ class RetainedStateTest {
     /** The third one was cut off meanwhile, and is about to join again. */
     @Test
     void the_last_of_two_members_crashes() {
-        for (long then = 1_500; then < 2_500; then += 10) {
+        for (long then : moments(1_500, 2_500, 10)) {
             keeps(
                     RingRuns::whole,
                     then,
@@ -67,7 +75,7 @@ class RetainedStateTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_only_member_crashes_while_it_admits_another_one(boolean isRing) {
-        for (long then = 1_050; then < 1_300; then += 5) {
+        for (long then : moments(1_050, 1_300, 5)) {
             keeps(
                     isRing ? RingRuns::whole : QuorumRuns::whole,
                     then,
@@ -79,7 +87,7 @@ class RetainedStateTest {
     /** c was cut off first, and is blocked with old state. Then b was, which yields to a. */
     @Test
     void a_blocked_member_yields_to_a_node_that_has_retained_more() {
-        for (long then = 3_000; then < 3_600; then += 20) {
+        for (long then : moments(3_000, 3_600, 20)) {
             SimResult result = keeps(
                     RingRuns::whole,
                     then,

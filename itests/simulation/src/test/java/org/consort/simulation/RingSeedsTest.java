@@ -1,6 +1,8 @@
 package org.consort.simulation;
 
 import java.util.stream.Stream;
+import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -8,41 +10,44 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RingSeedsTest {
 
-    static Stream<Long> bare() {
-        return Seeds.chunks(Long.getLong("consort.bare", 1_900));
+    static Stream<Seeds.Chunk> bare() {
+        return Seeds.chunks(1_900);
     }
 
-    static Stream<Long> world() {
-        return Seeds.chunks(Long.getLong("consort.world", 300));
+    static Stream<Seeds.Chunk> world() {
+        return Seeds.chunks(300);
     }
 
-    static Stream<Long> bypass() {
-        return Seeds.chunks(Long.getLong("consort.bypass", 200));
+    static Stream<Seeds.Chunk> bypass() {
+        return Seeds.chunks(200);
     }
 
-    static Stream<Long> large() {
-        return Seeds.chunks(Long.getLong("consort.large", 100));
+    static Stream<Seeds.Chunk> large() {
+        return Seeds.chunks(100);
     }
 
-    static Stream<Long> consistency() {
-        return Seeds.chunks(Long.getLong("consort.consistency", 100));
+    static Stream<Seeds.Chunk> consistency() {
+        return Seeds.chunks(100);
     }
 
     @ParameterizedTest
     @MethodSource("bare")
-    void bare_rings_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(RingRuns.BARE, chunk);
+    void bare_rings_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.BARE::pass);
     }
 
     @ParameterizedTest
     @MethodSource("world")
-    void whole_nodes_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(RingRuns.WORLD, chunk);
+    void whole_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.WORLD::pass);
     }
 
     @ParameterizedTest
     @ValueSource(
             longs = {
+                151,
+                201,
+                211,
                 2816,
                 5180,
                 6450,
@@ -57,6 +62,7 @@ class RingSeedsTest {
                 1838540601857791L,
                 1755803230428274L,
                 1755803230428545L,
+                1838541513767725L,
                 1841106306726582L,
                 1841114789240233L,
                 1841118905841055L
@@ -66,15 +72,34 @@ class RingSeedsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            longs = {
+                474,
+                1219,
+                2001059,
+                1838540478730850L,
+                1838540478732352L,
+                1838540826502759L,
+                1838543083718728L,
+                1838543083728185L,
+                1838543083730006L,
+                1838543083735802L,
+                1838543083736515L
+            })
+    void bare_rings_pass_seeds_that_failed_once(long seed) {
+        RingRuns.BARE.pass(seed);
+    }
+
+    @ParameterizedTest
     @MethodSource("large")
-    void bare_rings_with_large_blocks_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(RingRuns.LARGE, chunk);
+    void bare_rings_with_large_blocks_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.LARGE::pass);
     }
 
     @ParameterizedTest
     @MethodSource("consistency")
-    void whole_nodes_that_compare_their_states_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(RingRuns.CONSISTENCY, chunk);
+    void whole_nodes_that_compare_their_states_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.CONSISTENCY::pass);
     }
 
     @Test
@@ -85,8 +110,8 @@ class RingSeedsTest {
 
     @ParameterizedTest
     @MethodSource("bypass")
-    void rings_that_bypass_members_pass_fixed_seeds(long chunk) {
-        Seeds.passChunk(RingRuns.BYPASS, chunk);
+    void rings_that_bypass_members_pass_fixed_seeds(Seeds.Chunk seeds) {
+        seeds.forEach(RingRuns.BYPASS::pass);
     }
 
     @Test
@@ -115,18 +140,21 @@ class RingSeedsTest {
     }
 
     @Test
+    @Tag("full")
     void rings_that_bypass_members_pass_fresh_seeds() {
-        Seeds.passFresh("BYPASS", RingRuns.BYPASS, Long.getLong("consort.fresh", 200) / 4);
-        Seeds.passFresh("BYPASS_WORLD", RingRuns.BYPASS_WORLD, Long.getLong("consort.fresh", 200) / 8);
+        Seeds.fresh("BYPASS", 50).forEach(RingRuns.BYPASS::pass);
+        Seeds.fresh("BYPASS_WORLD", 25).forEach(RingRuns.BYPASS_WORLD::pass);
     }
 
     @Test
+    @Tag("full")
     void bare_rings_pass_fresh_seeds() {
-        Seeds.passFresh("BARE", RingRuns.BARE, Long.getLong("consort.fresh", 200));
+        Seeds.fresh("BARE", 200).forEach(RingRuns.BARE::pass);
     }
 
     @Test
+    @Tag("full")
     void whole_nodes_pass_fresh_seeds() {
-        Seeds.passFresh("WORLD", RingRuns.WORLD, Long.getLong("consort.fresh", 200) / 4);
+        Seeds.fresh("WORLD", 50).forEach(RingRuns.WORLD::pass);
     }
 }

@@ -11,6 +11,7 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.NetworkConditions;
 import org.consort.testkit.sim.ProtocolSim;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.TestedProtocol;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class SlowNetworkTest {
     void members_far_from_each_other_continue_without_a_dead_one(long delay) {
         NetworkConditions conditions = new NetworkConditions(delay * MILLI, (delay + 5) * MILLI, 0, 0, 1 << 20);
         for (ProtocolFactory protocol : List.of(new RingFactory(), new QuorumFactory())) {
-            for (long seed = 1; seed <= 5; seed++) {
+            for (long seed = 1; seed <= Seeds.scaled(5); seed++) {
                 Schedule quiet = Schedule.quiet(seed, 3);
                 Schedule schedule = new Schedule(
                         seed,

@@ -19,6 +19,7 @@ import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class StackChangeTest {
     /** At no level is a message lost on the way from one protocol to another while all members are alive. */
     @Test
     void every_member_has_every_message_of_every_level_across_changes_of_the_protocol() {
-        for (int seed = 1; seed <= 2; seed++) {
+        for (int seed = 1; seed <= Seeds.scaled(2); seed++) {
             Schedule schedule = Schedule.quiet(seed, 3).load(new Schedule.Load(3_000, 400, 100_000, 0.1));
             List<Schedule.Timed> changes = new ArrayList<>();
             // A slow member has more to do at once, and one answers so late that the others continue to submit.
@@ -94,12 +95,22 @@ class StackChangeTest {
 
     @Test
     void whole_nodes_pass_fixed_seeds_while_their_stack_is_changed() {
-        LongStream.rangeClosed(1, Long.getLong("consort.stacks", 100)).forEach(RingRuns.STACKS::pass);
+        Seeds.fixed(100).forEach(RingRuns.STACKS::pass);
     }
 
     @Test
     void whole_nodes_pass_fixed_seeds_while_they_move_from_one_transport_to_another() {
-        LongStream.rangeClosed(1, Long.getLong("consort.transports", 100)).forEach(RingRuns.TRANSPORTS::pass);
+        Seeds.fixed(100).forEach(RingRuns.TRANSPORTS::pass);
+    }
+
+    @Test
+    void a_member_that_is_cut_off_right_before_the_end_of_an_epoch_continues() {
+        LongStream.of(222, 299).forEach(RingRuns.STACKS::pass);
+    }
+
+    @Test
+    void a_node_that_opens_its_channel_again_founds_no_second_group() {
+        RingRuns.TRANSPORTS.pass(11);
     }
 
     @Test

@@ -28,9 +28,11 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each property catches the bug it is there for, and says so about no correct run. */
+@Tag("full")
 class PlantedBugTest {
 
     private static final int MOST_SEEDS = 400;

@@ -17,6 +17,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.View;
 import org.consort.host.runtime.JvmEnvironment;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class DiscoveryTest {
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
 
     @Test
+    @Tag("full")
     void five_nodes_that_start_at_once_and_are_known_bit_by_bit_found_one_group() {
         for (long seed = 1; seed <= 300; seed++) {
             assertEquals(1, founded(seed, 3).size(), "groups founded with seed " + seed);
@@ -144,6 +146,7 @@ class DiscoveryTest {
     /** The nodes tell each other which addresses they know, and must not keep the wrong one alive in this way. */
     @ParameterizedTest
     @ValueSource(ints = {50, 1_000, 10_000, 40_000})
+    @Tag("full")
     void a_wrong_address_blocks_the_founding_only_until_the_file_is_corrected(int millis, @TempDir Path folder)
             throws Exception {
         for (long seed = 1; seed <= 20; seed++) {

@@ -12,10 +12,12 @@ import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a recording of Java Flight Recorder has of a group, read as {@code docs/operations.md} says. */
+@Tag("full")
 class FlightRecorderTest {
 
     @TempDir

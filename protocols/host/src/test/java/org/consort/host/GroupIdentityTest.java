@@ -21,6 +21,7 @@ import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.host.member.LocalMember;
 import org.consort.host.runtime.JvmDisk;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -370,6 +371,7 @@ class GroupIdentityTest {
 
     /** Each node has a list of its own, in any order, itself first or missing. All lists have one seed in common. */
     @Test
+    @Tag("full")
     void nodes_with_different_lists_of_seeds_become_one_group_or_say_what_to_correct() {
         int together = 0;
         for (long seed = 1; seed <= 200; seed++) {

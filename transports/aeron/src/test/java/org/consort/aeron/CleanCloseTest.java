@@ -21,6 +21,7 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.RecordingHandler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ class CleanCloseTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"invoked", "threaded"})
+    @Tag("full")
     void opening_and_closing_twenty_times_leaves_nothing(String driver) {
         for (int round = 0; round < 20; round++) {
             AeronTransport left = Nodes.open(Map.of("driver", driver));
@@ -118,6 +120,7 @@ class CleanCloseTest {
     }
 
     @Test
+    @Tag("full")
     void closing_waits_a_bounded_time_for_a_peer_that_does_not_answer() throws Exception {
         AeronTransport transport = Nodes.open(Map.of("goodbye.ms", "100"));
         RecordingHandler recorder = Nodes.recorder();

@@ -1,8 +1,10 @@
 package org.consort.aeron;
 
 import org.consort.testkit.fuzz.Fuzzing;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class FuzzTest {
 
     @Test

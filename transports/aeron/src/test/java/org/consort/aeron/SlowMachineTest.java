@@ -20,10 +20,12 @@ import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.RecordingHandler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On a slow machine, an attempt that makes progress is not given up. */
+@Tag("full")
 class SlowMachineTest {
 
     private static final MemberId A = new MemberId("a", 1);

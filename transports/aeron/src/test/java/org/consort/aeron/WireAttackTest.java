@@ -32,7 +32,10 @@ import org.consort.testkit.transport.TcpProxy;
 import org.consort.testkit.transport.UdpProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -40,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * An attacker between two members who sees, repeats, changes and makes datagrams. At each level the node survives and
  * the link works again. Where links are protected, nothing that the attacker made is ever delivered.
  */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "it binds 127.0.0.2")
 class WireAttackTest {
 
     private static final MemberId A = new MemberId("a", 1);
@@ -268,6 +272,7 @@ class WireAttackTest {
 
     @ParameterizedTest
     @EnumSource(Level.class)
+    @Tag("full")
     void places_outside_the_log_and_floods_of_streams_that_nobody_asked_for_leave_nothing_behind(Level level) {
         link(level);
         long before = Nodes.counter(victim, "driver.bytes");

@@ -30,9 +30,11 @@ import org.consort.testkit.transport.ForeignProcess;
 import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Invalid input on the port is counted and does no harm, and a link beside it continues to work. */
+@Tag("full")
 class AttackTest {
 
     private static final MemberId A = new MemberId("a", 1);

@@ -21,6 +21,7 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class CleanCloseTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"auto", "nio", "tls"})
+    @Tag("full")
     void opening_and_closing_again_and_again_leaves_nothing(String way) {
         Map<String, String> settings = settings(way);
         int rounds = way.equals("tls") ? 6 : 20;
@@ -108,6 +110,7 @@ class CleanCloseTest {
     }
 
     @Test
+    @Tag("full")
     void closing_waits_a_bounded_time_for_a_peer_that_does_not_answer() throws Exception {
         TcpTransport transport = Nodes.open(Map.of("goodbye.ms", "100"));
         RecordingHandler recorder = Nodes.recorder();

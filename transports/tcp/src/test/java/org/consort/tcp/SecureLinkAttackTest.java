@@ -30,9 +30,11 @@ import org.consort.testkit.transport.RecordingHandler;
 import org.consort.testkit.transport.SecureTransports;
 import org.consort.testkit.transport.TcpProxy;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An attacker on the network between members of a protected group, or one that dials them, learns nothing and does no lasting harm to a link. */
+@Tag("full")
 class SecureLinkAttackTest {
 
     private static final String SECRET = "the attacked group's secret";

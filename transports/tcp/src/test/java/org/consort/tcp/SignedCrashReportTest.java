@@ -23,6 +23,7 @@ import org.consort.testkit.transport.ForeignProcess;
 import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +130,7 @@ class SignedCrashReportTest {
     }
 
     @Test
+    @Tag("full")
     void a_long_report_with_a_long_chain_arrives() {
         Authority rsa = new Authority(folder.resolve("rsa"), "authority", Algorithm.rsa4096);
         Path keys = rsa.member("a", as -> {
@@ -146,6 +148,7 @@ class SignedCrashReportTest {
     }
 
     @Test
+    @Tag("full")
     void certificates_that_are_replaced_sign_and_decide_from_then_on() throws IOException {
         try (TcpTransport a = Nodes.open(Nodes.tls(authority, authority.member("a")))) {
             Channel channel = open(a, A, Nodes.recorder());

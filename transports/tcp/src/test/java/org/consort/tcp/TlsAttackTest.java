@@ -35,6 +35,7 @@ import org.consort.testkit.transport.TcpProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -291,18 +292,6 @@ class TlsAttackTest {
     }
 
     @Test
-    void who_is_slow_to_shake_hands_is_cut_off() throws IOException {
-        try (Socket silent = dial();
-                Socket slow = dial()) {
-            slow.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
-            awaitEnd(silent);
-            awaitEnd(slow);
-        }
-        assertEquals(2, Nodes.counter(victim, "handshakes.late"));
-        unharmed();
-    }
-
-    @Test
     void who_breaks_off_in_the_middle_is_counted() throws IOException {
         try (Socket socket = dial()) {
             socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
@@ -328,10 +317,15 @@ class TlsAttackTest {
     }
 
     @Test
+    @Tag("full")
     void a_flood_of_half_handshakes_is_bounded_and_ends() throws IOException {
         Socket[] sockets = new Socket[600];
         for (int i = 0; i < sockets.length; i++) {
             sockets[i] = dial();
+            if (i == 0) {
+                // This one is slow; the others are silent.
+                sockets[i].getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
+            }
         }
         for (Socket socket : sockets) {
             awaitEnd(socket);
@@ -339,11 +333,13 @@ class TlsAttackTest {
         }
         long late = Nodes.counter(victim, "handshakes.late");
         long over = Nodes.counter(victim, "connections.over.limit");
+        assertTrue(late >= 2, late + " late");
         assertEquals(sockets.length, late + over, late + " late, " + over + " over the limit");
         unharmed();
     }
 
     @Test
+    @Tag("full")
     void renewed_certificates_are_taken_for_new_links_and_leave_the_old_ones_alone() {
         String before = String.valueOf(victim.statistics().get("tls.valid.until"));
         authority.member(B.name(), as -> as.notAfter(Instant.parse("2100-01-01T00:00:00Z")));

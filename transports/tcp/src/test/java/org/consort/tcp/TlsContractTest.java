@@ -9,9 +9,11 @@ import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.testkit.transport.TransportContract;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole contract of a transport, over mutual TLS. */
+@Tag("full")
 class TlsContractTest extends TransportContract {
 
     @TempDir

@@ -20,6 +20,7 @@ import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 import org.consort.control.Result;
 import org.consort.control.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The outcomes of changes, case by case. */
@@ -199,6 +200,7 @@ class ControlTest {
     }
 
     @Test
+    @Tag("full")
     void a_member_whose_handler_never_ends_refuses_to_prepare_more_and_at_last_asks_to_go() {
         log.unchecked = true;
         TestMember b = log.get("b");

@@ -21,13 +21,14 @@ import org.consort.control.Decision;
 import org.consort.control.History;
 import org.consort.control.Result;
 import org.consort.control.Target;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs everything in random order: members at their own pace, executions, partial and repeated tallies, crashes, joins, late
  * handlers, timers. {@link TestLog} checks after each step that members have the same state at the same log position.
  *
- * <p>Replay one failing schedule with {@code -Dconsort.seed=N}; run more with {@code -Dconsort.schedules=N}.
+ * <p>Replay one failing schedule with {@code -Dconsort.seed=N}; run more with {@code -Dconsort.scale=N}.
  */
 class InterleavingsTest {
 
@@ -36,11 +37,7 @@ class InterleavingsTest {
     @Test
     void members_agree_whatever_the_order_of_events() {
         Long one = Long.getLong("consort.seed");
-        long fresh = new Random().nextInt(1 << 30);
-        long count = Long.getLong("consort.schedules", 60);
-        LongStream seeds = one != null
-                ? LongStream.of(one)
-                : LongStream.concat(LongStream.range(0, count), LongStream.range(fresh, fresh + count));
+        LongStream seeds = one != null ? LongStream.of(one) : Seeds.fixedAndFresh("interleavings", 60, 60);
         seeds.forEach(seed -> {
             try {
                 new Schedules(seed).run();

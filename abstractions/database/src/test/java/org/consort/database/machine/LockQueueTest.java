@@ -12,6 +12,7 @@ import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.database.DatabaseError;
 import org.consort.models.DeclinedException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Long queues for one lock. Every member does this work on the group's thread, so a slow entry stops the whole group. */
 @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("full")
 class LockQueueTest {
 
     private static final int WAITERS = 16_000;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
@@ -26,10 +27,12 @@ import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.models.Responses;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class LockTableTest {
 
@@ -349,10 +352,15 @@ class LockTableTest {
                 cluster.settled(Outcome.of(joiner.drop("t"))).rejection());
     }
 
+    static LongStream seeds() {
+        return Seeds.fixed(20);
+    }
+
     /** Requests of all kinds come and go: some are given up, some time out, members leave with theirs. */
-    @RepeatedTest(20)
-    void nobody_waits_for_nothing(RepetitionInfo seed) {
-        SeededRandom random = new SeededRandom(seed.getCurrentRepetition());
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void nobody_waits_for_nothing(long seed) {
+        SeededRandom random = new SeededRandom(seed);
         List<CompletableFuture<Outcome<LockHandle>>> asked = new ArrayList<>();
         for (int step = 0; step < 1_500; step++) {
             Database at = cluster.at(random.below(cluster.nodes.size()));
@@ -409,6 +417,7 @@ class LockTableTest {
     }
 
     @Test
+    @Tag("full")
     void a_lock_that_thousands_wait_for_passes_on_at_once_and_so_does_the_place_of_one_that_gives_up() {
         LockTable locks = new LockTable();
         Table table = new Table("t", 1, 1);

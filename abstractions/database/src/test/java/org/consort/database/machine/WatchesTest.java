@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.consort.Registration;
 import org.consort.database.Database;
 import org.consort.database.Key;
@@ -22,11 +23,11 @@ import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.testkit.abstraction.OrderedEntry;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One member, whose callbacks run when the test wants. */
@@ -293,10 +294,15 @@ class WatchesTest {
         assertEquals(2_000, late.calls);
     }
 
+    static LongStream seeds() {
+        return Seeds.fixed(10);
+    }
+
     /** Callbacks are behind, watches begin anywhere and end, the history is compacted, and the member and the bundle are replaced. */
-    @RepeatedTest(10)
-    void each_watch_is_told_of_everything_in_its_range_once_and_in_order(RepetitionInfo seed) throws IOException {
-        SeededRandom random = new SeededRandom(seed.getCurrentRepetition());
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void each_watch_is_told_of_everything_in_its_range_once_and_in_order(long seed) throws IOException {
+        SeededRandom random = new SeededRandom(seed);
         for (int step = 0; step < 2_000; step++) {
             switch (random.below(100)) {
                 case 0 -> apply(RequestCodec.compact(index - random.below(30)));

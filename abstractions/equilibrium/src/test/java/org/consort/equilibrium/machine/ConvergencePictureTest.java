@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The picture in docs/abstractions/equilibrium.md shows what this code does. {@code -Dpicture.update=true} draws it again. */
+@Tag("full")
 class ConvergencePictureTest {
 
     private static final Path PICTURE = Path.of("../../docs/abstractions/equilibrium.svg");

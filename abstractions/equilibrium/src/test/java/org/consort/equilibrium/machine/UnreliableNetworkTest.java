@@ -18,6 +18,7 @@ import org.consort.testkit.check.LatticeAgreement;
 import org.consort.testkit.check.ProposalsIncluded;
 import org.consort.testkit.check.SettledValuesAgree;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -44,7 +45,7 @@ class UnreliableNetworkTest {
     void each_kind_keeps_its_promise_on_any_network() {
         int settled = 0;
         int learned = 0;
-        for (long seed = 1; seed <= Long.getLong("consort.networks", 60); seed++) {
+        for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             UnreliableNetworkTest run = new UnreliableNetworkTest();
             try {
                 run.live(seed);
@@ -55,7 +56,7 @@ class UnreliableNetworkTest {
             learned += run.latticeAgreement.size();
         }
         System.out.println("equilibrium: heard " + settled + " times that something settled, learned " + learned);
-        assertTrue(settled > 1_000 && learned > 200, settled + " " + learned);
+        assertTrue(settled > Seeds.scaled(1_000) && learned > Seeds.scaled(200), settled + " " + learned);
     }
 
     private void live(long seed) {

@@ -10,12 +10,14 @@ import java.util.stream.IntStream;
 import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JarsTest {
 
     /** Any member can propose this, and all members count the chunks on the group's thread. */
     @Test
+    @Tag("full")
     void a_jar_that_is_listed_many_times_is_examined_once() {
         List<BundleArtifact> bundles = Collections.nCopies(
                 FeatureDefinition.MAX_BUNDLES, new BundleArtifact("g:b:1", "a".repeat(64), BundleArtifact.MAX_BYTES));

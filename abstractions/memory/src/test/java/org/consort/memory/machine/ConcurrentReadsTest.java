@@ -19,9 +19,11 @@ import org.consort.memory.Region;
 import org.consort.memory.Session;
 import org.consort.spi.memory.WrittenRange;
 import org.consort.spi.model.Snapshot;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real threads read while another one writes entries, as the group's thread does. */
+@Tag("full")
 class ConcurrentReadsTest {
 
     private static final int ENTRIES = 60_000;

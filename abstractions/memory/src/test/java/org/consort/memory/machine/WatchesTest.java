@@ -22,6 +22,7 @@ import org.consort.memory.RegionListener;
 import org.consort.memory.RegionWatch;
 import org.consort.memory.Session;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WatchesTest {
@@ -163,6 +164,7 @@ class WatchesTest {
     }
 
     @Test
+    @Tag("full")
     void the_cost_of_a_write_does_not_depend_on_watches_that_it_does_not_touch() {
         cluster.at(1).watch(RegionWatch.of("r", 50_000, 1), new RecordingListener());
         long withOne = fastestWriteNanos(50_000);

@@ -15,9 +15,11 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.consort.junit.ConsortExtension;
 import org.consort.objects.DistributedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** ShedLock's tests of a lock provider. Its locks end at a time of day and outlive their holders, so they are entries of a map. */
+@Tag("full")
 class ShedLockSuiteTest extends AbstractExtensibleLockProviderIntegrationTest {
 
     @RegisterExtension

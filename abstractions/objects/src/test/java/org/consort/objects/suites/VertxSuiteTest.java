@@ -24,10 +24,12 @@ import org.consort.junit.ConsortExtension;
 import org.consort.objects.DistributedCounter;
 import org.consort.objects.DistributedSemaphore;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The tests of Vert.x for the counters and locks of a cluster manager. Each Vert.x node is a member; the rest is Vert.x's own fake. */
+@Tag("full")
 class VertxSuiteTest {
 
     /** JUnit 4 creates the tests, so they can't be given the group. */

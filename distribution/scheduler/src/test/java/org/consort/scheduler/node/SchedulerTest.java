@@ -43,9 +43,12 @@ import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Schedulers of three members, with real commands. Member c runs none. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
 class SchedulerTest {
 
     private static final int TIMEOUT_SECONDS = 60;

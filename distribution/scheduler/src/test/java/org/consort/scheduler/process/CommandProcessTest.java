@@ -23,10 +23,14 @@ import org.consort.scheduler.Job;
 import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
 import org.consort.testkit.transport.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs real processes. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "jobs need setsid and /proc")
 class CommandProcessTest {
 
     private static final int TIMEOUT_SECONDS = 60;
@@ -87,6 +91,7 @@ class CommandProcessTest {
     }
 
     @Test
+    @Tag("full")
     void a_limit_that_the_machine_does_not_allow_is_not_ignored() throws Exception {
         List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -v 100000; exec \"$@\"", "confined"));
         if (System.getProperty("user.name").equals("root")) {
@@ -103,6 +108,7 @@ class CommandProcessTest {
     }
 
     @Test
+    @Tag("full")
     void at_the_time_limit_all_that_it_has_started_is_ended() throws Exception {
         Path child = folder.resolve("child");
         ExitStatus status = run(JobSpec.shell("setsid sh -c '" + STUBBORN.formatted(child) + "' & wait")

@@ -1,5 +1,6 @@
 package com.example.sequencer;
 
+import org.consort.testkit.sim.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the protocol in whole nodes, and changes the stack while faults happen: this tests the handover between epochs. */
 class SequencerNodesTest {
 
-    private static final int SEEDS = 15;
+    private static final int SEEDS = Seeds.scaled(15);
 
     @Test
     void nodes_change_their_settings_while_all_else_goes_wrong() {

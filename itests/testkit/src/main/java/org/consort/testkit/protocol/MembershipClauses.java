@@ -17,6 +17,7 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.ProtocolSim;
 import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
@@ -132,7 +133,7 @@ abstract class MembershipClauses extends MachineClauses {
     /** Each side suspects the other for a while after the network heals: that must not leave the state with a few members. */
     @Test
     protected void a_partition_that_heals_leaves_no_view_of_a_few() {
-        for (int seed = 1; seed <= 10; seed++) {
+        for (int seed = 1; seed <= Seeds.scaled(10); seed++) {
             pass(Schedule.quiet(seed, 4)
                     .load(new Schedule.Load(9_000, 20_000, 100, 1))
                     .faults(at(200, new Fault.Split(Set.of("a", "b"), 5_000))));

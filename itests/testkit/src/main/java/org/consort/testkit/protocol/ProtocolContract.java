@@ -3,7 +3,6 @@ package org.consort.testkit.protocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.View;
@@ -14,8 +13,10 @@ import org.consort.testkit.sim.ProtocolSim;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,12 +26,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The contract test suite for a protocol. Extend it and return the factory. It tests every guarantee of
  * {@link org.consort.spi.protocol.Protocol} with examples, with fixed and random seeds, and with a crash at every step of a view change.
  *
- * <p>System properties: {@code consort.seeds} is the number of fixed seeds (300), {@code consort.fresh} the number of random seeds (100),
- * and {@code consort.seed} one seed to replay. {@code golden.update=true} rewrites the transcripts.
+ * <p>System properties: {@code consort.scale} multiplies the 300 fixed and 100 fresh {@linkplain Seeds seeds}; below 1, it also selects that
+ * share of the crash points. {@code consort.seed} is one seed to replay. {@code golden.update=true} rewrites the transcripts.
+ * The test with fresh seeds has the JUnit tag {@code full}.
  */
 public abstract class ProtocolContract extends MembershipClauses {
-
-    private static final int CHUNK = 50;
 
     /** Returns the folder with the transcripts, in the module's test resources. */
     protected java.nio.file.Path goldenFolder() {
@@ -45,27 +45,20 @@ public abstract class ProtocolContract extends MembershipClauses {
         return schedule.settings(settings(new SeededRandom(seed + 1), schedule.members(), schedule.policy()));
     }
 
-    static Stream<Long> chunks() {
-        return LongStream.range(0, (Long.getLong("consort.seeds", 300) + CHUNK - 1) / CHUNK)
-                .boxed();
+    static Stream<Seeds.Chunk> chunks() {
+        return Seeds.chunks(300);
     }
 
     @ParameterizedTest
     @MethodSource("chunks")
-    protected void fixed_seeds_have_no_violation(long chunk) {
-        for (long seed = chunk * CHUNK + 1; seed <= (chunk + 1) * CHUNK; seed++) {
-            passSeed(seed);
-        }
+    protected void fixed_seeds_have_no_violation(Seeds.Chunk seeds) {
+        seeds.forEach(this::passSeed);
     }
 
     @Test
+    @Tag("full")
     protected void fresh_seeds_have_no_violation() {
-        long first = System.currentTimeMillis() << 10;
-        long count = Long.getLong("consort.fresh", 100);
-        System.out.println(getClass().getSimpleName() + ": fresh seeds " + first + " to " + (first + count - 1));
-        for (long seed = first; seed < first + count; seed++) {
-            passSeed(seed);
-        }
+        Seeds.fresh(getClass().getSimpleName(), 100).forEach(this::passSeed);
     }
 
     private void passSeed(long seed) {
@@ -84,33 +77,30 @@ public abstract class ProtocolContract extends MembershipClauses {
 
     @Test
     protected void any_member_may_die_at_any_send_of_a_view_change_after_a_crash() {
-        crashPoints(busy(21, 4), new Fault.Crash("a", true, -1)).singles().forEach(this::pass);
-        crashPoints(busy(22, 4), new Fault.Crash("c", true, -1)).singles().forEach(this::pass);
+        passSample(crashPoints(busy(21, 4), new Fault.Crash("a", true, -1)).singles());
+        passSample(crashPoints(busy(22, 4), new Fault.Crash("c", true, -1)).singles());
     }
 
     @Test
     protected void any_member_may_die_at_any_send_of_a_view_change_after_a_suspicion() {
-        crashPoints(busy(23, 4), new Fault.FalseSuspicion("b", "a", 400))
-                .singles()
-                .forEach(this::pass);
-        crashPoints(busy(24, 3), new Fault.FalseSuspicion("a", "c", 60))
-                .singles()
-                .forEach(this::pass);
+        passSample(crashPoints(busy(23, 4), new Fault.FalseSuspicion("b", "a", 400))
+                .singles());
+        passSample(
+                crashPoints(busy(24, 3), new Fault.FalseSuspicion("a", "c", 60)).singles());
     }
 
     @Test
     protected void any_member_may_die_at_any_send_of_a_join_or_a_leave() {
-        crashPoints(busy(25, 3), new Fault.Join("d")).singles().forEach(this::pass);
-        crashPoints(busy(26, 4), new Fault.Leave("a")).singles().forEach(this::pass);
+        passSample(crashPoints(busy(25, 3), new Fault.Join("d")).singles());
+        passSample(crashPoints(busy(26, 4), new Fault.Leave("a")).singles());
     }
 
     @Test
     protected void two_members_may_die_at_any_sends_of_a_view_change() {
-        crashPoints(busy(27, 5), new Fault.Crash("a", true, -1)).pairs(200).forEach(this::pass);
-        crashPoints(busy(28, 4), new Fault.FalseSuspicion("b", "a", 300))
-                .pairs(100)
-                .forEach(this::pass);
-        crashPoints(busy(29, 3), new Fault.Crash("b", true, 100)).pairs(100).forEach(this::pass);
+        passSample(crashPoints(busy(27, 5), new Fault.Crash("a", true, -1)).pairs(200));
+        passSample(crashPoints(busy(28, 4), new Fault.FalseSuspicion("b", "a", 300))
+                .pairs(100));
+        passSample(crashPoints(busy(29, 3), new Fault.Crash("b", true, 100)).pairs(100));
     }
 
     @Test
@@ -122,6 +112,10 @@ public abstract class ProtocolContract extends MembershipClauses {
         golden.check("leaver", transcript(silent(34, 3), List.of(new Fault.Leave("b"))));
         golden.check("false-suspicion", transcript(silent(35, 3), List.of(new Fault.FalseSuspicion("b", "a", 300))));
         golden.check("minority", transcript(silent(36, 3), List.of(new Fault.Split(Set.of("c"), 600))));
+    }
+
+    private void passSample(List<Schedule> schedules) {
+        Seeds.sample(schedules).forEach(this::pass);
     }
 
     private CrashPoints crashPoints(Schedule base, Fault trigger) {

@@ -17,6 +17,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -25,8 +26,9 @@ import org.junit.jupiter.api.condition.OS;
  * What every transport guarantees between real processes and on real threads, in addition to {@link TransportContract}.
  * A process that is killed is proven dead at once; one that leaves or only hangs is not. Frames create no garbage. An
  * implementation extends this class once, with its usual settings. It has the settings {@code crash.evidence},
- * {@code handshake.ms} and {@code goodbye.ms}, which {@code LinkSettings} reads.
+ * {@code handshake.ms} and {@code goodbye.ms}, which {@code LinkSettings} reads. The tests have the JUnit tag {@code full}.
  */
+@Tag("full")
 public abstract class ProcessContract {
 
     private static final Await AWAIT = Await.real(60_000);

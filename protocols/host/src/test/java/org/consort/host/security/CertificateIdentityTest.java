@@ -26,6 +26,7 @@ import org.consort.spi.transport.Certificates;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +124,7 @@ class CertificateIdentityTest {
     }
 
     @Test
+    @Tag("full")
     void keys_of_kind_rsa_are_known() {
         Authority rsa = new Authority(folder.resolve("rsa"), "rsa-authority", Algorithm.rsa2048);
         CertificateIdentity c = identity(rsa, "c", as -> as);

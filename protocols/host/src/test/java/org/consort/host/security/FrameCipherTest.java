@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.consort.host.security.SecurityLevel.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -100,6 +101,7 @@ class FrameCipherTest {
     }
 
     @Test
+    @Tag("full")
     void both_ends_go_on_with_the_next_key_at_the_same_frame() {
         FrameCipher out = cipher(Kind.ENCRYPTED);
         FrameCipher in = cipher(Kind.ENCRYPTED);
