@@ -99,7 +99,18 @@
     <error-prone.checks>-XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -Xep:BadImport:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsUnsafeCast:ERROR -Xep:Finally:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:MixedMutabilityReturnType:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ObjectToString:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</error-prone.checks>
 
     <!-- The archives are for people who download; a build for oneself needs only the folder. -->
-    <archives.skip>false</archives.skip>
+    <archives.skip>true</archives.skip>
+    <bnd.baseline.skip>true</bnd.baseline.skip>
+
+    <!-- The default tier of tests: see docs/testing.md. -->
+    <excludedGroups>full,outside</excludedGroups>
+    <consort.scale>0.05</consort.scale>
+    <consort.fresh>false</consort.fresh>
+    <!-- Two JVMs share the classes of a module. Most of them end before the optimizing compiler has paid for itself. -->
+    <forkCount>2</forkCount>
+    <test.tuning>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC</test.tuning>
+    <!-- On two cores, CompletableFuture would not use the common pool at all. -->
+    <test.flags>${jvm.flags} ${test.tuning} -Djava.util.concurrent.ForkJoinPool.common.parallelism=8</test.flags>
   </properties>
 
   <dependencyManagement>
@@ -581,8 +592,10 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <!-- Late: JaCoCo sets argLine during the build. A module with flags of its own begins with the same two. -->
-            <argLine>@{argLine} ${jvm.flags}</argLine>
+            <argLine>@{argLine} ${test.flags}</argLine>
             <systemPropertyVariables>
+              <consort.scale>${consort.scale}</consort.scale>
+              <consort.fresh>${consort.fresh}</consort.fresh>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
@@ -672,47 +685,14 @@
         <version>3.14.1</version>
         <configuration>
           <showWarnings>true</showWarnings>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
           <!-- A warning is an error or it is off: nobody reads a third kind. -->
           <compilerArgs>
             <arg>-Xlint:cast,dep-ann,deprecation,divzero,empty,fallthrough,finally,overloads,rawtypes,removal,static,unchecked,varargs</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
             <!-- Texts put together by plain calls: linking each place at its first use is what a cold start pays for. -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
           </compilerArgs>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.consort -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <!-- A null in a test is a test that fails: proofs against it would be longer than the test. -->
-              <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=org.consort</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -737,37 +717,136 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <version>0.8.15</version>
-        <executions>
-          <execution>
-            <id>agent</id>
-            <goals>
-              <goal>prepare-agent</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>org.consort.*</include>
-              </includes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>report</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>report</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- What runs, without proofs: what 'distribution/consort' builds for who wants to try it. -->
+      <!-- All tests and checks. It needs root, and the programs that .ci/run installs. -->
+      <id>full</id>
+      <properties>
+        <excludedGroups>outside</excludedGroups>
+        <consort.scale>1</consort.scale>
+        <consort.fresh>true</consort.fresh>
+        <forkCount>1</forkCount>
+        <test.tuning/>
+        <archives.skip>false</archives.skip>
+        <bnd.baseline.skip>false</bnd.baseline.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The compiler would keep the classes of a default build, which Error Prone has not seen. -->
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+              </compilerArgs>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.consort -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <!-- A null in a test is a test that fails: proofs against it would be longer than the test. -->
+                  <compilerArgs combine.children="append">
+                    <arg>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=org.consort</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.15</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>org.consort.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs as in the full tier, without the wait for Error Prone. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>outside</excludedGroups>
+        <consort.scale>1</consort.scale>
+        <consort.fresh>true</consort.fresh>
+        <forkCount>1</forkCount>
+        <test.tuning/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- No tests and no checks. 'distribution/consort' builds this way. -->
       <id>quick</id>
       <activation>
         <property>
@@ -776,7 +855,6 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <archives.skip>true</archives.skip>
       </properties>
       <build>
         <!-- Apart, or a later build would take these classes for checked ones. -->
@@ -785,9 +863,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
             <executions>
               <execution>
                 <id>default-compile</id>
@@ -823,26 +898,16 @@
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <groupId>org.jacoco</groupId>
-            <artifactId>jacoco-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>agent</id>
-                <phase>none</phase>
-              </execution>
-              <execution>
-                <id>report</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
       <!-- What Maven Central requires: see docs/RELEASING.md. -->
       <id>release</id>
+      <properties>
+        <archives.skip>false</archives.skip>
+        <bnd.baseline.skip>false</bnd.baseline.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -18,7 +18,7 @@ jdk_home() {
 }
 
 # install_missing COMMAND=PACKAGE...: installs what the build needs. The commands named are installed too where that is
-# possible; without them, tests are skipped. For a package without a command, name one of its folders.
+# possible; without them, tests fail. For a package without a command, name one of its folders.
 install_missing() {
     local missing=() tool
     command -v git >/dev/null || missing+=(git)

@@ -15,6 +15,8 @@
   <properties>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <!-- Only the optimizing compiler makes cryptography fast. -->
+    <test.tuning/>
   </properties>
 
   <dependencies>

@@ -16,9 +16,9 @@
     <!-- Nobody builds upon it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The tests with this tag take minutes; '.ci/outside' runs them. -->
-    <excludedGroups>outside</excludedGroups>
     <consort.target>target</consort.target>
+    <!-- In both tiers: each framework in the test's JVM has classes of its own, and lives for a few seconds. -->
+    <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
   </properties>
 
   <dependencies>
@@ -198,7 +198,11 @@
             The export is what the launcher's manifest says to a container's own JVM. Each collection clears soft references, because the JDK
             keeps one to the class it linked last, and LeakCheck would take that for a leak.
           -->
-          <argLine>@{argLine} ${jvm.flags} --add-exports java.base/jdk.internal.misc=ALL-UNNAMED -XX:SoftRefLRUPolicyMSPerMB=0</argLine>
+          <argLine>@{argLine} ${test.flags} --add-exports java.base/jdk.internal.misc=ALL-UNNAMED -XX:SoftRefLRUPolicyMSPerMB=0</argLine>
+          <environmentVariables>
+            <!-- The same for containers in other processes. SmokeTest and DemoTest use the script's own options. -->
+            <CONSORT_OPTS>${test.tuning}</CONSORT_OPTS>
+          </environmentVariables>
           <systemPropertyVariables>
             <!-- For the project from outside: which Maven builds it, and where that finds what this build has found. -->
             <consort.maven.home>${maven.home}</consort.maven.home>
@@ -217,6 +221,7 @@
       <id>features</id>
       <properties>
         <maven.test.skip>false</maven.test.skip>
+        <forkCount>1</forkCount>
         <groups>outside</groups>
         <excludedGroups/>
         <consort.target>target/quick</consort.target>

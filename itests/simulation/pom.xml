@@ -18,6 +18,9 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- What is run here are classes of other modules, whose own tests show what they cover. -->
     <jacoco.skip>true</jacoco.skip>
+    <!-- In both tiers, one JVM uses all cores, and runs long enough for the optimizing compiler. -->
+    <forkCount>1</forkCount>
+    <test.tuning/>
     <!--
       Pauses do not matter in virtual time, and this collector takes about 15 % less CPU than G1. Each test takes other paths, so the JIT
       compiler keeps recompiling; that is cheaper if it inlines less. Only Linux knows the option for huge pages.

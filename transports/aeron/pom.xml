@@ -83,7 +83,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>@{argLine} ${jvm.flags} --add-exports java.base/jdk.internal.misc=ALL-UNNAMED</argLine>
+          <argLine>@{argLine} ${test.flags} --add-exports java.base/jdk.internal.misc=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -12,6 +12,11 @@
   <name>Consort :: TCP</name>
   <description>The TCP transport, on Netty</description>
 
+  <properties>
+    <!-- Only the optimizing compiler makes cryptography fast. -->
+    <test.tuning/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.consort</groupId>
