@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.RejectedException;
+import org.consort.spi.Blocking;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.MemoryBackend;
@@ -157,7 +158,7 @@ public final class Session {
             }
         });
         CompletableFuture<Outcome<Long>> release = releaseAll();
-        if (release.isDone() && release.join().isDone()) {
+        if (release.isDone() && Blocking.join(release).isDone()) {
             return memory.awaitBarrier(name, parties);
         }
         CompletableFuture<Outcome<BarrierResult>> passed = release.newIncompleteFuture();

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * A future that completes on a group's callback thread. A callback that waited for it would wait forever, and block all other callbacks of the group.
  * So {@link #join} and {@link #get} throw on that thread, as do those of the futures that depend on this one. They also throw on every
- * {@linkplain ThreadRole#EVENT_LOOP event loop}, because groups share these threads.
+ * {@linkplain ThreadRole#EVENT_LOOP event loop}, because groups share these threads. Other threads wait as {@link Blocking} does.
  */
 public class CallbackFuture<T> extends CompletableFuture<T> {
 
@@ -54,26 +54,25 @@ public class CallbackFuture<T> extends CompletableFuture<T> {
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        check();
+        Blocking.await(this, Long.MAX_VALUE);
         return super.get();
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        check();
-        return super.get(timeout, unit);
+        if (!Blocking.await(this, unit.toNanos(timeout))) {
+            throw new TimeoutException();
+        }
+        return super.get();
     }
 
     @Override
     public T join() {
-        check();
+        Blocking.awaitUninterruptibly(this, Long.MAX_VALUE);
         return super.join();
     }
 
-    private void check() {
-        if (isDone()) {
-            return;
-        }
+    final void checkMayWait() {
         if (ThreadRole.EVENT_LOOP.isCurrent()) {
             throw new IllegalStateException(
                     "code on a group's thread, such as an InlineHandler, tried to wait for a request."

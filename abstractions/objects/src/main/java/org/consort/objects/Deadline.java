@@ -2,13 +2,9 @@ package org.consort.objects;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.Lock;
-import java.util.function.Supplier;
+import org.consort.spi.Blocking;
 
 /**
  * How long a call may wait. For an interruptible call, an interrupt ends the wait as a timeout does, and the flag stays set. So only public
@@ -78,37 +74,12 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible) {
 
     /** Waits for a future, but not longer than {@code mostNanos}. Returns whether it is done. */
     boolean await(CompletableFuture<?> future, long mostNanos) {
-        Deadline slice = uninterruptible(Math.min(mostNanos, remainingNanos()));
-        boolean wasInterrupted = false;
-        while (!future.isDone() && !slice.isOver() && !(wasInterrupted && isInterruptible)) {
-            try {
-                future.get(slice.remainingNanos(), TimeUnit.NANOSECONDS);
-            } catch (InterruptedException e) {
-                wasInterrupted = true;
-            } catch (ExecutionException | CancellationException | TimeoutException e) {
-                break;
-            }
-        }
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
-        }
-        return future.isDone();
-    }
-
-    /** Runs an action under a local lock. Returns empty if this interruptible deadline passes first. */
-    <T> Optional<T> withLock(Lock lock, Supplier<Optional<T>> action) {
+        long nanos = Math.min(mostNanos, remainingNanos());
         try {
-            if (!lock.tryLock(remainingNanos(), TimeUnit.NANOSECONDS)) {
-                return Optional.empty();
-            }
+            return isInterruptible ? Blocking.await(future, nanos) : Blocking.awaitUninterruptibly(future, nanos);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
-        try {
-            return action.get();
-        } finally {
-            lock.unlock();
+            return future.isDone();
         }
     }
 }

@@ -15,6 +15,7 @@ import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
+import org.consort.spi.Blocking;
 
 /**
  * A linearizable {@code long} that all members of a group share, like an {@link AtomicLong}. It starts at 0.
@@ -85,7 +86,9 @@ public final class DistributedCounter {
         if (position == 1) {
             send(batch);
         }
-        Outcome<Long> before = batch.valueBefore().join();
+        Outcome<Long> before = Blocking.join(batch.valueBefore());
+        // Completing it again helps to wake the other callers. One thread would be preempted by each that it wakes.
+        batch.valueBefore().complete(before);
         // A part of the batch may still fit below the greatest value.
         return before.isRejected(DatabaseError.CONFLICT) ? addAndGet(1) : before.orThrow() + position;
     }
@@ -93,7 +96,7 @@ public final class DistributedCounter {
     /** The first caller of a batch sends it, when the previous batch is done. */
     private void send(Batch batch) {
         Deadline deadline = Deadline.forRequest();
-        batch.previous().join();
+        Blocking.join(batch.previous());
         open.set(new Batch(batch.valueBefore()));
         long size = batch.size().getAndSet(Long.MIN_VALUE);
         try {

@@ -17,6 +17,7 @@ import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
+import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,7 +162,7 @@ public final class LeaderElection {
                         .orThrow();
                 if (!withdrawn.isDone() && lease.isValid()) {
                     task.run(lease);
-                    CompletableFuture.anyOf(withdrawn, interrupted).join();
+                    Blocking.join(CompletableFuture.anyOf(withdrawn, interrupted));
                 }
             } catch (Exception e) {
                 // After a loss, an exception is the expected way to end.
@@ -172,7 +173,7 @@ public final class LeaderElection {
             } finally {
                 lease.hold().release();
                 // The interrupt must not hit the next term.
-                interrupted.join();
+                Blocking.join(interrupted);
             }
         }
 

@@ -3,7 +3,9 @@ package org.consort.objects;
 import static java.util.Objects.requireNonNull;
 
 import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consort.Group;
@@ -25,6 +26,7 @@ import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.View;
 import org.consort.database.Database;
+import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +52,7 @@ final class Session {
     private final Database database;
     private final long leaseNanos;
     private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
-    private final Map<Object, Turns> queues = new ConcurrentHashMap<>();
+    private final Map<Object, Deque<CompletableFuture<Void>>> queues = new ConcurrentHashMap<>();
     private final AtomicBoolean isTicking = new AtomicBoolean();
 
     /** This node was a member at this time, or later. */
@@ -107,12 +109,19 @@ final class Session {
         Threads.checkMayWait();
         for (long pauseNanos = FIRST_PAUSE_NANOS; ; pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS)) {
             CompletableFuture<Outcome<T>> answer = Outcome.of(request.get());
-            if (!await(answer, deadline) && answer.cancel(false)) {
+            try {
+                await(answer, deadline);
+            } finally {
+                if (!answer.isDone()) {
+                    answer.cancel(false);
+                }
+            }
+            if (answer.isCancelled()) {
                 return new Outcome.Unknown<>("group '" + group.name() + "' did not answer within "
                         + TimeUnit.NANOSECONDS.toMillis(deadline.elapsedNanos()) + " ms; this node is "
                         + group.state() + " " + group.stateDetail());
             }
-            Outcome<T> outcome = answer.join();
+            Outcome<T> outcome = Blocking.join(answer);
             if (outcome instanceof Outcome.Unknown || !isTransient(outcome) || !pause(pauseNanos, deadline)) {
                 return outcome;
             }
@@ -205,25 +214,31 @@ final class Session {
     }
 
     /**
-     * Runs an action after those that other threads of this node have started with the same key. Returns empty if the interruptible deadline passes
-     * first.
+     * Runs an action after those that other threads of this node have started with the same key. Returns empty if the deadline passes first.
      */
     <T> Optional<T> inTurn(Object key, Deadline deadline, Supplier<Optional<T>> action) {
         Threads.checkMayWait();
-        Turns turns = requireNonNull(queues.compute(
-                key,
-                (same, old) -> old == null
-                        ? new Turns(new ReentrantLock(true), 1)
-                        : new Turns(old.lock(), old.threads() + 1)));
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        changeQueue(key, queue -> queue.add(turn));
         try {
-            return deadline.withLock(turns.lock(), action);
+            return await(turn, deadline) ? action.get() : Optional.empty();
         } finally {
-            queues.computeIfPresent(
-                    key, (same, old) -> old.threads() == 1 ? null : new Turns(old.lock(), old.threads() - 1));
+            changeQueue(key, queue -> queue.remove(turn));
         }
     }
 
-    private record Turns(Lock lock, int threads) {}
+    /** Afterwards, the first in the queue has the turn. */
+    private void changeQueue(Object key, Consumer<Deque<CompletableFuture<Void>>> change) {
+        queues.compute(key, (same, old) -> {
+            Deque<CompletableFuture<Void>> queue = old == null ? new ArrayDeque<>() : old;
+            change.accept(queue);
+            if (queue.isEmpty()) {
+                return null;
+            }
+            queue.getFirst().complete(null);
+            return queue;
+        });
+    }
 
     // The lease
 

@@ -14,6 +14,7 @@ import org.consort.feature.Deployment;
 import org.consort.feature.Deployment.MemberResult;
 import org.consort.feature.FeatureChange;
 import org.consort.feature.Features;
+import org.consort.spi.Blocking;
 
 /**
  * Reports a deployment to an operator, line by line. The shell and the HTTP API share it. The lines are produced on the thread that calls
@@ -61,7 +62,7 @@ public final class DeploymentProgress {
             next.ifPresent(this::report);
         }
         if (!result.isCompletedExceptionally()) {
-            report(result.join());
+            report(Blocking.join(result));
         }
         return true;
     }

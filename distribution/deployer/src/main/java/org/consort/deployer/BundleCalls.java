@@ -7,6 +7,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consort.spi.Blocking;
 import org.osgi.framework.Bundle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,7 +112,7 @@ final class BundleCalls {
 
     private static <T> T outcome(CompletableFuture<T> result, String failed) {
         try {
-            return result.join();
+            return Blocking.join(result);
         } catch (CompletionException | CancellationException e) {
             throw new DeploymentException(failed, e);
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.consort.spi.Blocking;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -52,7 +53,7 @@ record Container(
                     throw new DeploymentException(
                             "the container is still starting: try again, or use a longer timeout");
                 }
-                started.join();
+                Blocking.join(started);
             }
         } catch (InvalidSyntaxException | CompletionException e) {
             throw new DeploymentException("the container's remaining bundles can't be started", e);

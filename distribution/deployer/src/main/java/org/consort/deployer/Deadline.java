@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +96,7 @@ final class Deadline {
 
     private static boolean completes(CompletableFuture<?> future, long nanos) {
         try {
-            future.get(nanos, TimeUnit.NANOSECONDS);
+            Blocking.get(future, nanos, TimeUnit.NANOSECONDS);
             return true;
         } catch (ExecutionException | CancellationException e) {
             return true;

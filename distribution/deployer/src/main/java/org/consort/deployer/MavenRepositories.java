@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.consort.feature.BundleArtifact;
+import org.consort.spi.Blocking;
 import org.jspecify.annotations.Nullable;
 
 /** Finds jars in repositories that have Maven's layout. Downloads are verified, and are not cached. Not thread-safe. */
@@ -133,7 +134,7 @@ final class MavenRepositories {
     private static boolean isFound(URI uri, CompletableFuture<Integer> status) throws IOException {
         String why;
         try {
-            int code = status.get(DOWNLOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            int code = Blocking.get(status, DOWNLOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (code == 200 || code == 404) {
                 return code == 200;
             }

@@ -13,6 +13,7 @@ import org.consort.Group;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
+import org.consort.spi.Blocking;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
@@ -69,7 +70,7 @@ final class Replicas {
                     .orElse("it is waiting for the service's state"));
         }
         try {
-            ready.join();
+            Blocking.join(ready);
             return Optional.empty();
         } catch (CompletionException e) {
             requests.remove(service);

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.consort.architecture.planted.Impure;
 import org.consort.architecture.planted.Pure;
 import org.consort.architecture.planted.left.Left;
@@ -75,6 +77,19 @@ class PlantedViolationsTest {
         assertTrue(seesWrongly(new Module("protocols/ring", Path.of(".")), links));
         assertTrue(seesWrongly(links, new Module("transports/tcp", Path.of("."))));
         assertTrue(seesWrongly(new Module(Module.HOST, Path.of(".")), new Module("protocols/views", Path.of("."))));
+    }
+
+    @Test
+    void waits_that_run_other_tasks_are_caught() {
+        class Waits {
+            @SuppressWarnings("UnusedMethod")
+            Supplier<?> twice(CompletableFuture<?> future) throws Exception {
+                future.get();
+                return future::join;
+            }
+        }
+
+        assertEquals(2, Waiting.violations(classes(Waits.class)).size());
     }
 
     @Test

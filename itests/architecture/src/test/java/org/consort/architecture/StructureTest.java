@@ -72,6 +72,16 @@ class StructureTest {
     }
 
     @Test
+    void there_is_one_way_to_wait_for_a_future() {
+        assertEquals(
+                List.of(),
+                all.keySet().stream()
+                        .filter(Waiting::appliesTo)
+                        .flatMap(module -> Waiting.violations(all.get(module)).stream())
+                        .toList());
+    }
+
+    @Test
     void implementations_export_no_package() {
         List<Module> implementations = Repository.modules(Module::isImplementation);
 

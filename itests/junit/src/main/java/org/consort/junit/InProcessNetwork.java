@@ -14,6 +14,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
+import org.consort.spi.Blocking;
 import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,7 @@ final class InProcessNetwork implements AutoCloseable {
                 },
                 loop);
         try {
-            changed.orTimeout(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join();
+            Blocking.join(changed.orTimeout(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
         } catch (CompletionException e) {
             if (e.getCause() instanceof TimeoutException where && thread != null) {
                 where.setStackTrace(thread.getStackTrace());

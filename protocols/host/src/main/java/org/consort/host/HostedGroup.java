@@ -45,6 +45,7 @@ import org.consort.host.security.SecurityLevel;
 import org.consort.host.state.RetainedState;
 import org.consort.host.update.BundleUpdates;
 import org.consort.host.wire.Entries;
+import org.consort.spi.Blocking;
 import org.consort.spi.Settings;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
@@ -262,7 +263,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         }
         CompletableFuture<Boolean> onlyHere = new CompletableFuture<>();
         of.context().execute(() -> onlyHere.complete(of.state().hasLastCopy()));
-        return onlyHere.completeOnTimeout(true, 1, TimeUnit.SECONDS).join();
+        return Blocking.join(onlyHere.completeOnTimeout(true, 1, TimeUnit.SECONDS));
     }
 
     /** How long leaving may take at most. */

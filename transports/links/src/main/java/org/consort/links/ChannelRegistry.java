@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.consort.spi.Blocking;
 import org.consort.spi.transport.ChannelRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,8 +129,10 @@ public final class ChannelRegistry<C extends GroupChannel> {
             group.loop().execute(() -> group.goodbye().thenRun(() -> parting.complete(null)));
         }
         try {
-            CompletableFuture.allOf(partings.toArray(CompletableFuture[]::new))
-                    .get(settings.goodbyeMillis() + MARGIN_MILLIS, TimeUnit.MILLISECONDS);
+            Blocking.get(
+                    CompletableFuture.allOf(partings.toArray(CompletableFuture[]::new)),
+                    settings.goodbyeMillis() + MARGIN_MILLIS,
+                    TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException | ExecutionException e) {

@@ -16,6 +16,7 @@ import org.consort.control.ChangeHandler;
 import org.consort.control.Decision;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
+import org.consort.spi.Blocking;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
@@ -259,7 +260,7 @@ final class HandlerRegistry {
 
     private static void restore(Handler handler, Optional<CompletableFuture<byte[]>> state) {
         // Steps of one type run in order, so the step that captures the state has run before this one.
-        state.ifPresent(s -> handler.restore(ByteBuffer.wrap(s.join()).asReadOnlyBuffer()));
+        state.ifPresent(s -> handler.restore(ByteBuffer.wrap(Blocking.join(s)).asReadOnlyBuffer()));
     }
 
     private InlineChangeCodec.Done run(InlineHandler handler, ChangeExecution execution) {

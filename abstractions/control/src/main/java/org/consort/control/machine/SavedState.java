@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.consort.Member;
 import org.consort.models.ByteStreamReader;
 import org.consort.models.SnapshotFormat;
+import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -142,7 +143,7 @@ record SavedState(
 
     private static byte[] await(String type, CompletableFuture<byte[]> state) throws IOException {
         try {
-            byte[] bytes = state.get(HANDLER_SECONDS, TimeUnit.SECONDS);
+            byte[] bytes = Blocking.get(state, HANDLER_SECONDS, TimeUnit.SECONDS);
             if (bytes.length > Limits.STATE_BYTES) {
                 throw new IOException("handler of change type '" + type + "' has a state of " + bytes.length
                         + " bytes; the limit is " + Limits.STATE_BYTES);

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.consort.spi.Blocking;
 import org.consort.spi.model.Snapshot;
 
 /** Writes a {@link SavedState} after the handlers have run all earlier steps. */
@@ -31,7 +32,7 @@ final class StateSnapshot implements Snapshot {
     /** Runs steps itself: if all workers are busy, or this thread is the worker (as in the simulator), waiting alone would never end. */
     private void help(CompletableFuture<?> states) {
         try {
-            states.get(WORKERS_FIRST_MILLIS, TimeUnit.MILLISECONDS);
+            Blocking.get(states, WORKERS_FIRST_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             handlers.helpUntilDone(states);
         } catch (InterruptedException e) {

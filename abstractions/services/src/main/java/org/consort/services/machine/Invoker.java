@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.consort.models.encoding.JsonTree;
+import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -157,7 +158,7 @@ final class Invoker {
             // Wait for the result: the next call must not start before this one is complete.
             return encode.apply(
                     value != null && method.isAsynchronous()
-                            ? Futures.of(value, method).get(LONGEST_MINUTES, TimeUnit.MINUTES)
+                            ? Blocking.get(Futures.of(value, method), LONGEST_MINUTES, TimeUnit.MINUTES)
                             : value);
         } catch (InvocationTargetException | ExecutionException e) {
             return ResultCodec.thrown(e.getCause() == null ? e : e.getCause());

@@ -23,6 +23,7 @@ import org.consort.models.Names;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
+import org.consort.spi.Blocking;
 import org.consort.spi.CallbackFuture;
 import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
@@ -161,7 +162,8 @@ final class ServicesApi implements Services, ServiceInvoker {
         Optional<ValueEncoding> encoding = encodingOf(invocation.service());
         ByteBuffer result;
         try {
-            result = call(invocation, encoding, true).get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            result = Blocking.get(
+                    call(invocation, encoding, true), TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() == null ? e : e.getCause();
         } catch (TimeoutException e) {

@@ -12,6 +12,7 @@ import org.consort.scheduler.Job;
 import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
+import org.consort.spi.Blocking;
 
 /**
  * A running command with all its processes. A shell sets the limits, and then executes the command in its place. If it can't set a limit, it ends
@@ -104,7 +105,7 @@ public final class CommandProcess {
     }
 
     private ExitStatus await(Thread reader) throws InterruptedException {
-        String why = end.join();
+        String why = Blocking.join(end);
         if (!why.isEmpty()) {
             tree.terminate();
             tree.awaitEnd(GRACE_SECONDS);

@@ -24,6 +24,7 @@ import org.consort.Outcome;
 import org.consort.Outcome.Reason;
 import org.consort.Recipient;
 import org.consort.Registration;
+import org.consort.spi.Blocking;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +113,7 @@ public final class GroupMessenger implements Messenger {
         var unused = CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> {
                     Map<MemberId, Outcome<ByteBuffer>> outcomes = new LinkedHashMap<>();
-                    calls.forEach((member, call) -> outcomes.put(member, call.join()));
+                    calls.forEach((member, call) -> outcomes.put(member, Blocking.join(call)));
                     result.complete(Collections.unmodifiableMap(outcomes));
                 });
         calls.values().forEach(call -> cancelWith(result, call));

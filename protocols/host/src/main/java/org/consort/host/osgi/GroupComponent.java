@@ -17,6 +17,7 @@ import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.ConsortNode;
+import org.consort.spi.Blocking;
 import org.consort.spi.model.ModelFactory;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -203,7 +204,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     private static boolean releases(Group from, Object module) {
         try {
-            return ConsortNode.moduleRemoving(from, module).get(REPLACE_SECONDS, TimeUnit.SECONDS);
+            return Blocking.get(ConsortNode.moduleRemoving(from, module), REPLACE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -312,7 +313,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private void leaveAndWait(Group group) {
         CompletableFuture<Void> left = group.leave();
         try {
-            left.get(LEAVE_SECONDS, TimeUnit.SECONDS);
+            Blocking.get(left, LEAVE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -17,8 +16,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.consort.Registration;
+import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,24 +90,8 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public void await(CompletableFuture<?> future, long limitNanos) {
-        long until = System.nanoTime() + limitNanos;
-        boolean interrupted = false;
-        boolean waits = true;
-        while (waits) {
-            try {
-                future.get(until - System.nanoTime(), TimeUnit.NANOSECONDS);
-                waits = false;
-            } catch (InterruptedException e) {
-                // A caller that closes a node in an interrupted thread still wants it to leave its groups.
-                interrupted = true;
-            } catch (TimeoutException | ExecutionException e) {
-                LOG.debug("the wait timed out, or the future failed", e);
-                waits = false;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        // A caller that closes a node in an interrupted thread still wants it to leave its groups.
+        Blocking.awaitUninterruptibly(future, limitNanos);
     }
 
     @Override

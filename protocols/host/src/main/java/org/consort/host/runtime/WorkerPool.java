@@ -55,7 +55,7 @@ final class WorkerPool implements Environment.TaskExecutor {
             return true;
         });
         this.reserve = pool(MOST_WAITING_IN_RESERVE, full -> {
-            throw new RejectedExecutionException("this task can't wait for a future, because all threads of " + name
+            throw new IllegalStateException("this task can't wait for a future, because all threads of " + name
                     + " are waiting: start fewer such tasks at a time, or use thenCompose");
         });
     }

@@ -33,6 +33,7 @@ import org.consort.host.state.GroupState;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
 import org.consort.host.wire.StackEntry;
+import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -315,7 +316,7 @@ public final class StackChange implements MembershipListener {
         releaseSubmissions();
         CompletableFuture<Outcome<ByteBuffer>> taken = submit(answer);
         // A refusal is known immediately: the submission queue is full, or closed for now.
-        boolean refused = taken.isDone() && taken.join() instanceof Outcome.NotExecuted<?>;
+        boolean refused = taken.isDone() && Blocking.join(taken) instanceof Outcome.NotExecuted<?>;
         unsent = refused ? answer : null;
         if (!refused && answer.agrees() && isPending(answer.token())) {
             submissions.hold();

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +29,7 @@ class WorkerPoolTest {
                     ended.countDown();
                 });
             }
-            assertInstanceOf(RejectedExecutionException.class, refusal.get(120, TimeUnit.SECONDS));
+            assertInstanceOf(IllegalStateException.class, refusal.get(120, TimeUnit.SECONDS));
             pool.execute(() -> last.complete(true));
 
             assertTrue(ended.await(120, TimeUnit.SECONDS));

@@ -1,0 +1,122 @@
+package org.consort.spi;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The one way in which Consort waits for a future. It runs no other code on the waiting thread.
+ *
+ * <p>{@link CompletableFuture#get} and {@link CompletableFuture#join} do: on a worker of the common pool, they run the worker's queued tasks. Such a
+ * task would own the locks of the caller, or wait for a call that is further down its own stack.
+ *
+ * <p>A {@link ForkJoinPool} may start another worker during the wait. If it has reached its limit, the thread waits all the same. All methods throw
+ * {@link IllegalStateException} if the future is a {@link CallbackFuture} for which this thread must not wait.
+ */
+public final class Blocking {
+
+    private Blocking() {}
+
+    /** Like {@link Future#get(long, TimeUnit)}. */
+    public static <T> T get(Future<T> future, long timeout, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (future instanceof CompletableFuture<T> completable && !await(completable, unit.toNanos(timeout))) {
+            throw new TimeoutException();
+        }
+        return future.get(timeout, unit);
+    }
+
+    /** Like {@link CompletableFuture#join}. */
+    public static <T> T join(CompletableFuture<T> future) {
+        awaitUninterruptibly(future, Long.MAX_VALUE);
+        return future.join();
+    }
+
+    /** Like {@link #await}, but an interrupt only leaves the thread's flag set. */
+    public static boolean awaitUninterruptibly(CompletableFuture<?> future, long timeoutNanos) {
+        if (future.isDone()) {
+            return true;
+        }
+        long startNanos = System.nanoTime();
+        boolean wasInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    return await(future, Math.max(0, timeoutNanos) - (System.nanoTime() - startNanos));
+                } catch (InterruptedException e) {
+                    wasInterrupted = true;
+                }
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
+     * Waits until a future is done, in any way. Returns false after the timeout.
+     *
+     * @param timeoutNanos {@link Long#MAX_VALUE} for none
+     */
+    public static boolean await(CompletableFuture<?> future, long timeoutNanos) throws InterruptedException {
+        if (future.isDone()) {
+            return true;
+        }
+        if (future instanceof CallbackFuture<?> guarded) {
+            guarded.checkMayWait();
+        }
+        Waiter waiter = new Waiter(new CountDownLatch(1), System.nanoTime(), Math.max(0, timeoutNanos));
+        // A future keeps its dependents until it completes. anyOf removes this one earlier, so polling leaks nothing.
+        CompletableFuture<Void> gaveUp = new CompletableFuture<>();
+        var unused = CompletableFuture.anyOf(future, gaveUp)
+                .whenComplete((result, failure) -> waiter.done().countDown());
+        try {
+            waiter.await();
+        } finally {
+            gaveUp.complete(null);
+        }
+        boolean isDone = future.isDone();
+        if (!isDone && Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return isDone;
+    }
+
+    private record Waiter(CountDownLatch done, long startNanos, long timeoutNanos)
+            implements ForkJoinPool.ManagedBlocker {
+
+        void await() {
+            try {
+                ForkJoinPool.managedBlock(this);
+            } catch (RejectedExecutionException | InterruptedException poolIsFullOrStopping) {
+                // The thread waits without the pool.
+            }
+            block();
+        }
+
+        @Override
+        public boolean block() {
+            try {
+                var unused = done.await(timeoutNanos - (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            return true;
+        }
+
+        @Override
+        public boolean isReleasable() {
+            // A pool that is stopping would try forever to start another worker.
+            return done.getCount() == 0
+                    || Thread.currentThread() instanceof ForkJoinWorkerThread worker
+                            && worker.getPool().isTerminating();
+        }
+    }
+}
