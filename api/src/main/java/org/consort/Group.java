@@ -185,6 +185,21 @@ public interface Group extends Messenger {
     /** The group's counters, gauges and settings, sorted by name. */
     Map<String, String> statistics();
 
-    /** Leaves the group gracefully: the members agree on a view without this node. Completes when the node has left. */
+    /** Whether this node's setting {@code security.operators} allows the member of this name to change the stack, and to have code run here. */
+    boolean isOperator(String member);
+
+    /**
+     * Makes a graceful {@link #leave} wait until the registration is closed, but no longer than {@code leave.grace.ms}. Use it for work that must end
+     * before another member takes over. The group works as usual meanwhile. A crash or an exclusion does not wait.
+     *
+     * @param onLeave called once, with the time limit, on the thread that calls {@code leave}. It must not block
+     * @throws NotExecutedException if {@code leave} has been called already
+     */
+    Registration delayLeave(Consumer<Duration> onLeave);
+
+    /**
+     * Leaves the group gracefully. First, leaders' tasks end and holders release their locks; see {@link #delayLeave}. Then the members agree on a
+     * view without this node. Completes when the node has left.
+     */
     CompletableFuture<Void> leave();
 }

@@ -42,14 +42,16 @@ public interface Node extends AutoCloseable {
     Optional<Group> group(String name);
 
     /**
-     * Leaves all groups gracefully, waiting up to five seconds, and then closes transports and threads. If called from a group's callback,
+     * {@linkplain Group#leave Leaves} all groups gracefully, and then closes transports and threads. By default, that takes at most 11 seconds.
+     * If called from a group's callback,
      * it returns immediately, and the node closes after the callback.
      */
     @Override
     void close();
 
     /**
-     * Starts a node in a plain JVM, with the modules on the class path.
+     * Starts a node in a plain JVM, with the modules on the class path. By default, a {@linkplain NodeSettings#shutdownHook(boolean) shutdown hook}
+     * closes it.
      *
      * @throws IllegalStateException if there is no host on the class path
      * @throws IllegalArgumentException if a name is invalid; the settings of transports are checked by {@link #join}

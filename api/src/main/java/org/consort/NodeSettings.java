@@ -11,8 +11,18 @@ import java.util.TreeMap;
  * @param properties properties that this node announces to its groups; see {@link Member#properties}
  * @param transports the settings of each transport by its name, for example {@code tcp → {port=7800}}. If the name is not a transport type,
  *     the setting {@code type} is required, as in {@code fast → {type=tcp, port=7900}}
+ * @param shutdownHook whether {@link Node#start} registers a hook that closes the node when the JVM shuts down, as it does on SIGTERM
  */
-public record NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports) {
+public record NodeSettings(
+        String name,
+        Map<String, String> properties,
+        Map<String, Map<String, String>> transports,
+        boolean shutdownHook) {
+
+    /** Creates settings with a shutdown hook. */
+    public NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports) {
+        this(name, properties, transports, true);
+    }
 
     /** Copies the maps and checks the name. */
     public NodeSettings {
@@ -34,13 +44,21 @@ public record NodeSettings(String name, Map<String, String> properties, Map<Stri
         Map<String, String> one = new LinkedHashMap<>(all.getOrDefault(transport, Map.of()));
         one.put(key, value);
         all.put(transport, one);
-        return new NodeSettings(name, properties, all);
+        return new NodeSettings(name, properties, all, shutdownHook);
     }
 
     /** Returns a copy with one more property. */
     public NodeSettings property(String key, String value) {
         Map<String, String> more = new LinkedHashMap<>(properties);
         more.put(key, value);
-        return new NodeSettings(name, more, transports);
+        return new NodeSettings(name, more, transports, shutdownHook);
+    }
+
+    /**
+     * Returns a copy with or without the shutdown hook. The JVM runs all hooks at the same time. So turn it off, and close the node yourself, if your
+     * own hook or your framework uses a group during the shutdown.
+     */
+    public NodeSettings shutdownHook(boolean enabled) {
+        return new NodeSettings(name, properties, transports, enabled);
     }
 }

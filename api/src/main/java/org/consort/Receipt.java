@@ -1,8 +1,8 @@
 package org.consort;
 
 /**
- * The position of an operation in the log. It can be used to check an outcome against the log, and as a fencing token: a later operation has a
- * greater receipt.
+ * The position of an operation in the log. Within one {@linkplain View#line line} of a group, a later operation has a greater receipt. A group
+ * that is founded again starts a new log, so fence outside resources with the tokens of locks instead.
  *
  * @param epoch the epoch that ordered the operation
  * @param index index of its entry

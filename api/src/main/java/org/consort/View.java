@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * <p>Two members that install a view with the same {@code line} and {@code number} install the same view, after the same deliveries.
  *
- * @param line identifies the continuous history that this view belongs to. It is chosen at random when the group is founded, and again when
+ * @param line identifies the continuous history that this view belongs to. A new one is chosen when the group is founded, and again when
  *     a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two parts never have the same line by accident. Its
  *     upper bits count how often the group was forced, see {@link #forces}
  * @param number 1 for the founder's view, and incremented for each later view
@@ -81,6 +81,11 @@ public record View(
     /** Returns how often the group had been forced when this line began. When two lines meet, the one with the greater count wins. */
     public static int forces(long line) {
         return (int) (line >>> FORCES_SHIFT);
+    }
+
+    /** The time at which a line began, in milliseconds since 1970. It has no meaning for a side of a partition under {@link Policy#LAST_SURVIVOR}. */
+    public static long startMillis(long line) {
+        return (line & DRAWN) >>> Short.SIZE;
     }
 
     /** Returns a new line ID from random bits, with the same force count as the given line. Used by protocols. */

@@ -49,7 +49,7 @@ public interface Database {
     /** Changes the quota of a table. If the table is already larger, it accepts no more data until it is smaller. */
     CompletableFuture<Long> setQuota(String table, long quotaBytes);
 
-    /** Drops a table with all its rows. The table must not be locked. Afterwards no earlier revision of any table can be read. */
+    /** Drops a table with all its rows. The table must not be locked. Its watches get {@link WatchListener#compacted}. */
     CompletableFuture<Long> drop(String table);
 
     /** The tables at this member, by name. Empty before the node has joined. */
@@ -104,12 +104,43 @@ public interface Database {
     /**
      * Requests locks. Completes when all of them are granted. Rejected with {@link DatabaseError#DEADLOCK}, with
      * {@link DatabaseError#TIMED_OUT} or, if the timeout is zero, with {@link DatabaseError#LOCKED}. The locks are held until they are
-     * released, the lease expires, or this member leaves the view or rejoins. If the outcome is unknown, they may be held.
+     * released, the lease expires, or this member leaves the view or rejoins. After an unknown outcome, they are not held, or will be released.
      *
      * <p>To give up, cancel the future itself, not one that depends on it. The request is then withdrawn, even if the locks have just been
      * granted. {@code orTimeout} has the same effect.
      */
     CompletableFuture<LockHandle> lock(LockRequest request);
+
+    /**
+     * Requests a permit of a counting semaphore. It is granted when fewer than {@code permits} are held for this key, and no earlier request waits.
+     * A permit blocks no write and no lock. Otherwise it works like a {@link #lock}.
+     *
+     * @param timeout see {@link LockRequest#timeout()}
+     * @throws IllegalArgumentException if {@code permits} is not positive
+     */
+    CompletableFuture<LockHandle> acquirePermit(String table, Key key, int permits, Optional<Duration> timeout);
+
+    /**
+     * Requests a <em>turn</em>: an advisory lock with which optimistic writers queue after a conflict. It blocks only other turns, and, if it is
+     * exclusive, {@link #transact(TransactionContext.Body)} and {@link Transaction.Builder#ifNoTurn}. Otherwise it works like a {@link #lock}, but
+     * {@link #locks} does not list it. Give it a lease.
+     */
+    CompletableFuture<LockHandle> acquireTurn(LockRequest request);
+
+    /**
+     * Calls a listener on the callback thread when this member's replica shows that a lock is no longer held, for whatever reason. If the
+     * registration stays open, an update of the model's bundle repeats the call.
+     *
+     * @param handle of a lock that was granted to this node
+     */
+    Registration onRelease(LockHandle handle, Runnable listener);
+
+    /**
+     * The number that is added to a log position to make a fencing token. It is 4,096 times the time in milliseconds at which the group was founded
+     * or last forced. So tokens keep rising even if the group loses its state, unless the next founder's clock is behind by about the old group's
+     * age. Returns 0 before this node has joined.
+     */
+    long tokenBase();
 
     /** Releases the locks of one request. Rejected with {@link DatabaseError#STALE_TOKEN} if they are no longer held. */
     CompletableFuture<Long> unlock(LockHandle handle);

@@ -8,6 +8,7 @@ import org.consort.Receipt;
  * lock that is no longer held.
  *
  * @param lock the lock's ID, which is the log index of the request
- * @param token the fencing token, which is the log position at which the lock was granted
+ * @param token the fencing token, which is the log position of the grant, with {@link Database#tokenBase} added to both parts. Its index
+ *     alone is a fencing token too
  */
 public record LockHandle(long lock, Receipt token) {}

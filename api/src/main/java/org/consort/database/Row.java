@@ -2,6 +2,8 @@ package org.consort.database;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.consort.MemberId;
 
 /**
  * A row as it was at some revision.
@@ -12,8 +14,16 @@ import java.nio.charset.StandardCharsets;
  * @param createRevision the revision of the write that created the row
  * @param version 1 when the row is created, and one more with each revision that writes it
  * @param lease the ID of its {@linkplain Database#grantLease(String, java.time.Duration) lease}; 0 if it has none
+ * @param writer the member that submitted the write, as the log records it; empty if the write is not committed yet
  */
-public record Row(Key key, ByteBuffer value, long revision, long createRevision, long version, long lease) {
+public record Row(
+        Key key,
+        ByteBuffer value,
+        long revision,
+        long createRevision,
+        long version,
+        long lease,
+        Optional<MemberId> writer) {
 
     /** Takes a read-only view of the value. */
     public Row {
@@ -22,7 +32,7 @@ public record Row(Key key, ByteBuffer value, long revision, long createRevision,
 
     /** Creates the first version of a row without a lease. */
     public Row(Key key, ByteBuffer value, long revision) {
-        this(key, value, revision, revision, 1, 0);
+        this(key, value, revision, revision, 1, 0, Optional.empty());
     }
 
     /** The value; each call returns a new view. */

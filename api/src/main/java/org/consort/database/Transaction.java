@@ -28,6 +28,9 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
     /** Maximum number of rows in all ranges that a transaction deletes, scans or compares. */
     public static final int MAX_RANGE_ROWS = 1 << 18;
 
+    /** The number of bytes that {@link Builder#enqueue} appends to its prefix. */
+    public static final int SEQUENCE_BYTES = Long.BYTES + Short.BYTES;
+
     /** Maximum size of a value, in bytes. */
     public static final int MAX_VALUE_BYTES = 3 << 19;
 
@@ -102,6 +105,9 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             if (step instanceof TransactionStep.Put put) {
                 return (long) put.key().length() + put.value().remaining();
             }
+            if (step instanceof TransactionStep.Enqueue enqueue) {
+                return (long) enqueue.prefix().length() + enqueue.value().remaining();
+            }
             if (step instanceof TransactionStep.Update update) {
                 return (long) update.key().length()
                         + update.value().map(ByteBuffer::remaining).orElse(0);
@@ -134,6 +140,14 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
             return add(new TransactionStep.IfHeld(Objects.requireNonNull(handle, "handle")));
         }
 
+        /**
+         * Continues only if nobody holds an exclusive {@linkplain Database#acquireTurn turn} for the row. Otherwise the transaction is rejected with
+         * {@link DatabaseError#LOCKED}. A turn for the whole table does not count.
+         */
+        public Builder ifNoTurn(String table, Key key) {
+            return add(new TransactionStep.IfNoTurn(table, checked(key)));
+        }
+
         /** Continues only if there is no such row. */
         public Builder ifAbsent(String table, Key key) {
             return ifRevision(table, key, 0);
@@ -160,7 +174,8 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
 
         /**
          * Writes a row that is deleted when its time to live expires. The oldest member's clock measures the time, and the deletion may be
-         * a few tenths of a second late.
+         * a few tenths of a second late. The time for which the group is blocked or down counts. The latter is
+         * measured with the wall clocks of the members that recover it: if all of them are ahead, the row expires early.
          *
          * @throws IllegalArgumentException if the key is empty, the value too large, or the time not from 1 ms to
          *     {@link LockRequest#MAX_DURATION}
@@ -216,6 +231,37 @@ public record Transaction(List<TransactionStep> steps, Optional<LockHandle> lock
         /** Like {@link #add(String, Key, long)}, but continues only if the sum is at least {@code minimum} and does not overflow. */
         public Builder add(String table, Key key, long delta, long minimum) {
             return add(new TransactionStep.Add(table, checked(key), delta, minimum));
+        }
+
+        /**
+         * Appends a free row to a queue. Its key is the prefix, followed by a sequence number. Later transactions can {@link #claim} it. If a step
+         * such as {@code put} overwrites it, it becomes an ordinary row.
+         *
+         * @throws IllegalArgumentException if the prefix is empty or leaves no room for {@link #SEQUENCE_BYTES}, or the value is too large
+         */
+        public Builder enqueue(String table, Key prefix, byte[] value) {
+            if (prefix.length() > Key.LIMIT - SEQUENCE_BYTES) {
+                throw new IllegalArgumentException("a prefix of " + prefix.length() + " bytes is too long: use at most "
+                        + (Key.LIMIT - SEQUENCE_BYTES));
+            }
+            return add(new TransactionStep.Enqueue(table, checked(prefix), ByteBuffer.wrap(value)));
+        }
+
+        /**
+         * Claims the first free row with this prefix for this member. {@link CommitResult#rows} has the row, or an
+         * empty element if none is free. The row is freed by {@link #requeue}, or when the member leaves the view. The first time, it
+         * keeps its place. After that, it goes to the back of the queue.
+         *
+         * <p>Claiming and freeing each write a version with the same value. So a free row's {@link Row#version} is odd, and that of a claimed row is
+         * twice the number of its claims. Use {@link #ifRevision} to check that a claim still holds.
+         */
+        public Builder claim(String table, Key prefix) {
+            return add(new TransactionStep.Claim(table, checked(prefix)));
+        }
+
+        /** Frees a row. Continues only if an earlier transaction has claimed it. */
+        public Builder requeue(String table, Key key) {
+            return add(new TransactionStep.Requeue(table, checked(key)));
         }
 
         /** Reads a row as it is after the previous steps. The row is returned in {@link CommitResult#rows}. */

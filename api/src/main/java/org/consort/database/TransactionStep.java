@@ -79,6 +79,30 @@ public sealed interface TransactionStep {
     /** Adds to a number; continues only if the sum is not less than {@code minimum}. */
     record Add(String table, Key key, long delta, long minimum) implements OnTable {}
 
+    /** Continues only if nobody has the turn for the row. */
+    record IfNoTurn(String table, Key key) implements OnTable {}
+
+    /** Appends a row to the queue of a prefix. */
+    record Enqueue(String table, Key prefix, ByteBuffer value) implements OnTable {
+
+        /** Copies the value. */
+        public Enqueue {
+            value = Transaction.copy(value);
+        }
+
+        /** A read-only view with its own position. */
+        @Override
+        public ByteBuffer value() {
+            return value.asReadOnlyBuffer();
+        }
+    }
+
+    /** Claims the first free row in the queue of a prefix. */
+    record Claim(String table, Key prefix) implements OnTable {}
+
+    /** Frees a claimed row. */
+    record Requeue(String table, Key key) implements OnTable {}
+
     /** Reads a row, as it is after the previous steps. */
     record Get(String table, Key key) implements OnTable {}
 

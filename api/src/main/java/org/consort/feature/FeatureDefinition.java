@@ -12,8 +12,9 @@ import org.consort.control.Condition;
  * @param json the feature's document, at most {@link #MAX_JSON_CHARS} characters
  * @param bundles the bundles of the document, in its order; at most {@link #MAX_BUNDLES}
  * @param where a {@link Condition} that selects the members; empty for all members
+ * @param submitter the name of the member at which this version was submitted, as the log records it; empty before that
  */
-public record FeatureDefinition(String id, String json, List<BundleArtifact> bundles, String where) {
+public record FeatureDefinition(String id, String json, List<BundleArtifact> bundles, String where, String submitter) {
 
     /** The maximum length of a feature's document. */
     public static final int MAX_JSON_CHARS = 128 << 10;
@@ -41,6 +42,11 @@ public record FeatureDefinition(String id, String json, List<BundleArtifact> bun
         }
     }
 
+    /** Creates a version that has not been submitted. */
+    public FeatureDefinition(String id, String json, List<BundleArtifact> bundles, String where) {
+        this(id, json, bundles, where, "");
+    }
+
     /** The artifact ID. A group has at most one feature of each name. */
     public String name() {
         return id.split(":", -1)[1];
@@ -58,7 +64,12 @@ public record FeatureDefinition(String id, String json, List<BundleArtifact> bun
 
     /** Returns the same feature for other members. */
     public FeatureDefinition withWhere(String condition) {
-        return new FeatureDefinition(id, json, bundles, condition);
+        return new FeatureDefinition(id, json, bundles, condition, submitter);
+    }
+
+    /** Returns the same feature with this submitter. */
+    public FeatureDefinition withSubmitter(String member) {
+        return new FeatureDefinition(id, json, bundles, where, member);
     }
 
     /** Omits the document, because its configurations may contain passwords. */

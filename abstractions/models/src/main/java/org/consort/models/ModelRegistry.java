@@ -2,7 +2,8 @@ package org.consort.models;
 
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import org.consort.spi.model.StateMachine;
+import org.consort.View;
+import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the model's state machine
  * @param <C> the model's counters
  */
-public abstract class ModelRegistry<M extends StateMachine, C extends ModelCounters> {
+public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends ModelCounters> {
 
     private final AtomicReference<@Nullable M> serving = new AtomicReference<>();
     private final C counters;
+    private volatile @Nullable M visible;
+    /** The last log index that users could see. Unknown at first, since an earlier process may have shown any. Group's thread. */
+    private long visibleIndex = Long.MAX_VALUE;
 
     /** Creates a registry without a state machine. */
     protected ModelRegistry(C counters) {
@@ -36,11 +40,37 @@ public abstract class ModelRegistry<M extends StateMachine, C extends ModelCount
     }
 
     /**
-     * Whether a state machine has served. A node may replay its log before its first join. A model can hide those old states from users: its first state
-     * machine then serves only from the view that contains its member.
+     * The state machine whose state users may see; empty before the node has joined. A node that recovers or rejoins may replay the log from an
+     * older state. Until that is over, the previous state machine stays visible, so nothing goes back.
      */
-    public final boolean hasServed() {
-        return serving.get() != null;
+    public final Optional<M> visible() {
+        return Optional.ofNullable(visible);
+    }
+
+    /** Whether this is the {@link #visible} state machine. Others must report no events. */
+    public final boolean isVisible(M machine) {
+        return visible == machine;
+    }
+
+    /** A state machine is about to apply an entry. Returns true if that makes it {@link #visible}. Group's thread. */
+    public final boolean reaches(M machine, Entry entry) {
+        return entry.index() > visibleIndex && show(machine, entry.index());
+    }
+
+    /** The same for a view. One that contains the machine's member has the group's state, even if the group has lost entries. */
+    public final boolean reaches(M machine, View view) {
+        // A machine's first view may be much older than its state.
+        long index = Math.max(view.index(), machine.context().appliedIndex());
+        return (index > visibleIndex || view.contains(machine.self())) && show(machine, index);
+    }
+
+    private boolean show(M machine, long index) {
+        visibleIndex = index;
+        if (visible == machine) {
+            return false;
+        }
+        visible = machine;
+        return true;
     }
 
     /** The model's counters. */

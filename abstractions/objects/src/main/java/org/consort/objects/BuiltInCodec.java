@@ -12,14 +12,15 @@ import org.consort.models.encoding.PlainEncoding;
 import org.consort.spi.Utf8;
 
 /** See {@link Codec#of(Class)}. */
-record BuiltInCodec<T>(Class<T> type) implements Codec<T> {
+record BuiltInCodec<T>(Class<T> type, boolean isRecord) implements Codec<T> {
 
     private static final PlainEncoding ENCODING = new PlainEncoding();
 
     @SuppressWarnings("unchecked") // long.class and Long.class are both a Class<Long>.
     static <T> Codec<T> of(Class<T> type) {
         ENCODING.check(requireNonNull(type, "type"));
-        return new BuiltInCodec<>((Class<T>) MethodType.methodType(type).wrap().returnType());
+        return new BuiltInCodec<>(
+                (Class<T>) MethodType.methodType(type).wrap().returnType(), PlainEncoding.isRecord(type));
     }
 
     @Override

@@ -64,6 +64,7 @@ public final class DistributedCountDownLatch {
         if (table.session().succeeded(table.read(key, deadline.withGrace()))) {
             isOpen = table.await(
                     KeyRange.only(key),
+                    event -> true,
                     deadline,
                     () -> Optional.of(remaining(table.get(key, deadline)) == 0).filter(open -> open));
         }

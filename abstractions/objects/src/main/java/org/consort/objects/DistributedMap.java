@@ -10,11 +10,13 @@ import java.util.AbstractSet;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,6 +25,7 @@ import java.util.regex.Pattern;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.RejectedException;
+import org.consort.database.Comparison;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
@@ -31,6 +34,7 @@ import org.consort.database.Row;
 import org.consort.database.RowEvent;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
+import org.consort.models.encoding.PlainEncoding;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +49,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Reads</b> send no message. They see every write that has completed on this member, but may lag behind other members, for as long as this
  * one is cut off. {@link #getLinearizable} does not lag. Iterators are weakly consistent, and values are copies.
  *
- * <p><b>Writes</b> are one entry of the log each. {@code compute} and {@code merge} call their function locally, and repeat it after a conflict.
+ * <p><b>Writes</b> are one entry of the log each. {@code compute} and {@code merge} call their function on the caller's thread. After a
+ * conflict, the writers of that key take turns, and the function runs again. It must not write that key.
  * {@code computeIfAbsent} trusts a local read that finds the key. Bulk operations are not atomic. If the codec can't decode the previous value,
- * {@code put} and {@code remove} throw after they have written.
+ * {@code put}, {@code replace} and {@code remove} throw after they have written.
  *
  * <p>Keys and values are compared by their encoded bytes, and must not be null. A key has at most 1,023 bytes, and a value 1.5 MiB. The map is the
  * table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables ({@link Database#drop} frees one). The
@@ -124,9 +129,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     /**
-     * Returns a view of this map whose writes expire. An entry is never removed early. It is removed 100 to 300 ms late, plus one round trip for
-     * every 100 ms of its time to live, and not while the group is blocked. A later write
-     * replaces the time to live.
+     * Returns a view of this map whose writes expire. An entry is never removed early. It is removed 100 to 400 ms late, plus about 1 %.
+     * An outage counts: entries that expire during one are removed right after it. A later write replaces the time to live.
      *
      * @param time from 1 ms to ten years; a write with another time throws {@link IllegalArgumentException}
      */
@@ -172,17 +176,29 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     @Override
     public @Nullable V get(Object key) {
-        return valueOrNull(table.get(encode(key), Deadline.forRequest()));
+        return valueOrNull(find(encode(key)));
     }
 
     /** Returns the value after every write that has completed anywhere before this call. Takes a round trip. */
     public Optional<V> getLinearizable(K key) {
-        return table.read(encode(key)).map(this::value);
+        Key row = encode(key);
+        return checkedIfAbsent(row, table.read(row)).map(this::value);
+    }
+
+    private Optional<Row> find(Key key) {
+        return checkedIfAbsent(key, table.get(key, Deadline.forRequest()));
+    }
+
+    private Optional<Row> checkedIfAbsent(Key key, Optional<Row> row) {
+        if (row.isEmpty()) {
+            checkKeyType(key);
+        }
+        return row;
     }
 
     @Override
     public boolean containsKey(Object key) {
-        return table.get(encode(key), Deadline.forRequest()).isPresent();
+        return find(encode(key)).isPresent();
     }
 
     @Override
@@ -205,7 +221,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     @Override
     public @Nullable V put(K key, V value) {
         Key row = encode(key);
-        return previous(put(transaction().get(table.name(), row), row, encodeValue(value)));
+        return previous(row, put(transaction().get(table.name(), row), row, encodeValue(value)));
     }
 
     /** Writes an entry that {@linkplain #withTimeToLive expires}. Returns the previous value, or null. */
@@ -216,7 +232,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     @Override
     public @Nullable V remove(Object key) {
         Key row = encode(key);
-        return previous(transaction().get(table.name(), row).delete(table.name(), row));
+        return previous(row, transaction().get(table.name(), row).delete(table.name(), row));
     }
 
     @Override
@@ -224,7 +240,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         Key row = encode(key);
         byte[] bytes = encodeValue(value);
         Deadline deadline = Deadline.forRequest();
-        while (!table.tryCommit(put(transaction().ifAbsent(table.name(), row), row, bytes), deadline)) {
+        while (!tryWrite(row, put(transaction().ifAbsent(table.name(), row), row, bytes))) {
             Optional<Row> present = table.get(row, deadline);
             if (present.isPresent()) {
                 return value(present.get());
@@ -236,51 +252,38 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     @Override
     public @Nullable V replace(K key, V value) {
         Key row = encode(key);
-        byte[] bytes = encodeValue(value);
-        Deadline deadline = Deadline.forRequest();
-        while (true) {
-            Optional<Row> old =
-                    table.get(row, deadline).or(() -> table.read(row, deadline).orThrow());
-            if (old.isEmpty()) {
-                return null;
-            }
-            Transaction.Builder unchanged =
-                    transaction().ifRevision(table.name(), row, old.get().revision());
-            if (table.tryCommit(put(unchanged, row, bytes), deadline)) {
-                return value(old.get());
-            }
-        }
+        List<Comparison> isPresent = List.of(Comparison.of(table.name(), row).version(Comparison.Operator.GREATER, 0));
+        Transaction.Builder write = put(Transaction.builder(), row, encodeValue(value));
+        return previous(row, transaction().get(table.name(), row).branch(isPresent, write, Transaction.builder()));
     }
 
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
         Key row = encode(key);
         Transaction.Builder unchanged = transaction().ifValue(table.name(), row, encodeValue(oldValue));
-        return table.tryCommit(put(unchanged, row, encodeValue(newValue)), Deadline.forRequest());
+        return tryWrite(row, put(unchanged, row, encodeValue(newValue)));
     }
 
     @Override
     public boolean remove(Object key, Object value) {
         Key row = encode(key);
         Transaction.Builder unchanged = transaction().ifValue(table.name(), row, encodeValue(value));
-        return table.tryCommit(unchanged.delete(table.name(), row), Deadline.forRequest());
+        return tryWrite(row, unchanged.delete(table.name(), row));
     }
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         // The inherited method would compare the old value, which the function may have changed.
         Key row = encode(key);
-        while (true) {
-            Optional<Row> old = table.get(row, Deadline.forRequest());
+        AtomicReference<@Nullable V> result = new AtomicReference<>();
+        turns(row).update(old -> {
             V value = function.apply(key, valueOrNull(old));
+            result.set(value);
             Transaction.Builder unchanged = transaction()
                     .ifRevision(table.name(), row, old.map(Row::revision).orElse(0L));
-            Transaction.Builder write =
-                    value == null ? unchanged.delete(table.name(), row) : put(unchanged, row, encodeValue(value));
-            if (table.tryCommit(write, Deadline.forRequest())) {
-                return value;
-            }
-        }
+            return value == null ? unchanged.delete(table.name(), row) : put(unchanged, row, encodeValue(value));
+        });
+        return result.get();
     }
 
     @Override
@@ -344,8 +347,18 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
                 : steps.put(table.name(), key, value);
     }
 
-    private @Nullable V previous(Transaction.Builder getThenWrite) {
-        return valueOrNull(table.commit(getThenWrite).rows().get(0));
+    private @Nullable V previous(Key row, Transaction.Builder getThenWrite) {
+        return valueOrNull(turns(row).write(getThenWrite).orThrow().rows().get(0));
+    }
+
+    /** Returns false if a condition does not hold. */
+    private boolean tryWrite(Key row, Transaction.Builder steps) {
+        return Table.isCommitted(turns(row).write(steps));
+    }
+
+    private Turns turns(Key row) {
+        checkKeyType(row);
+        return new Turns(table, row);
     }
 
     // Encoding
@@ -355,6 +368,20 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     private Key encode(Object key) {
         byte[] bytes = keys.encode((K) requireNonNull(key, "key"));
         return bytes.length > 0 && bytes[0] != 0 ? Key.of(bytes) : Table.append(Key.of(new byte[1]), bytes);
+    }
+
+    /** Throws if a key may only seem to be absent, because the table has keys of another version of its record. */
+    private void checkKeyType(Key key) {
+        if (keys instanceof BuiltInCodec<K> codec
+                && codec.isRecord()
+                && table.get(key, Deadline.forRequest()).isEmpty()) {
+            KeyRange own = KeyRange.prefix(Key.of(Arrays.copyOf(key.bytes(), PlainEncoding.RECORD_HEADER_BYTES)));
+            for (KeyRange others : List.of(
+                    new KeyRange(Key.FIRST, Optional.of(own.from())),
+                    KeyRange.from(own.to().orElseThrow()))) {
+                table.first(others, Deadline.forRequest()).ifPresent(row -> decode(row.key()));
+            }
+        }
     }
 
     private K decode(Key key) {

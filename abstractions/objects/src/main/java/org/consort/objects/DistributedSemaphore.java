@@ -1,21 +1,10 @@
 package org.consort.objects;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.consort.Group;
-import org.consort.MemberId;
-import org.consort.Outcome;
-import org.consort.database.CommitResult;
 import org.consort.database.Key;
-import org.consort.database.KeyRange;
-import org.consort.database.Row;
-import org.consort.database.Transaction;
-import org.consort.spi.Utf8;
 
 /**
  * Limits how many callers in the group do something at the same time.
@@ -27,24 +16,25 @@ import org.consort.spi.Utf8;
  * }</pre>
  *
  * <p>A permit belongs to a member, and any thread may close it. It returns to the semaphore when its member crashes, leaves or is excluded. It can
- * be lost in the same ways as a {@link Lease}, so a paused holder may exceed the limit. Members take turns, and so do the waiting threads of a member. The
+ * be lost in the same ways as a {@link Lease}, so a paused holder may exceed the limit. Members take turns, and so do the waiting threads of a member.
+ * All semaphores of a group can have 16,384 permits in use. The
  * {@linkplain org.consort.objects package} describes threads, timeouts and errors.
  */
 public final class DistributedSemaphore {
 
     private static final int PERMIT_LIMIT = 10_000;
-    private static final Codec<MemberId> MEMBER = Codec.of(MemberId.class);
 
-    private final Table table;
-    private final String name;
-    private final Key prefix;
-    private final int permits;
+    private final Lease.Target target;
 
     private DistributedSemaphore(Group group, String name, int permits) {
-        this.table = Table.of(group, "objects.semaphores");
-        this.name = name;
-        this.prefix = Table.prefix(name);
-        this.permits = permits;
+        Table table = Table.of(group, "objects.semaphores");
+        Key key = Table.key(name);
+        this.target = new Lease.Target(
+                table,
+                "a permit of semaphore '" + name + "'",
+                false,
+                timeout -> table.database().acquirePermit(table.name(), key, permits, timeout),
+                table.database()::unlock);
     }
 
     /**
@@ -65,90 +55,24 @@ public final class DistributedSemaphore {
                 .orElseThrow();
     }
 
-    /** Acquires a permit, or returns empty after the timeout. With a timeout of zero, it takes only a permit that is free and that nobody else is asking for. */
+    /** Acquires a permit, or returns empty after the timeout. With a timeout of zero, it takes only a permit that is free and that nobody waits for. */
     public Optional<Permit> tryAcquire(Duration timeout) throws InterruptedException {
-        Threads.checkMayWait();
+
         Deadline deadline = Deadline.interruptible(timeout);
-        Optional<Permit> permit = acquire(Deadline.uninterruptible(0), deadline.withGrace());
+        Optional<Permit> permit = acquire(Deadline.interruptible(0));
         if (permit.isEmpty() && !deadline.isOver()) {
             permit = acquireInTurn(deadline);
         }
         return Deadline.orInterrupted(permit);
     }
 
-    /** Only one caller of each node waits in the table, so that a release does not wake all of them. */
+    /** Only one caller of each node waits in the group, so that waiting threads don't use up its limit. */
     private Optional<Permit> acquireInTurn(Deadline deadline) {
-        return table.session()
-                .inTurn(List.of(table.name(), prefix), deadline, () -> acquire(deadline, deadline.withGrace()));
+        return target.table().session().inTurn(target.what(), deadline, () -> acquire(deadline));
     }
 
-    /**
-     * Each caller writes a row with its member's ID, and holds a permit when fewer than {@link #permits} earlier rows belong to members.
-     *
-     * @param deadline for other holders
-     * @param answers for the group
-     */
-    private Optional<Permit> acquire(Deadline deadline, Deadline answers) {
-        Session session = table.session();
-        while (true) {
-            Key key = Table.append(prefix, Utf8.encode(UUID.randomUUID().toString()));
-            Supplier<CompletableFuture<?>> release = () -> table.database().delete(table.name(), key);
-            Session.Request request = session.newRequest();
-            Turn turn = Turn.TIMED_OUT;
-            try {
-                turn = awaitTurn(key, request.member(), deadline, answers);
-            } finally {
-                if (turn != Turn.GRANTED) {
-                    var unused = session.sendUntilAnswered(release);
-                }
-            }
-            Optional<Hold> hold = turn == Turn.GRANTED
-                    ? session.hold("a permit of semaphore '" + name + "'", request, release, answers)
-                    : Optional.empty();
-            if (hold.isPresent() || turn == Turn.TIMED_OUT || answers.isOver()) {
-                return hold.map(Permit::new);
-            }
-        }
-    }
-
-    private enum Turn {
-        GRANTED,
-        TIMED_OUT,
-
-        /** The row may be missing, or names an earlier incarnation. */
-        START_AGAIN
-    }
-
-    private Turn awaitTurn(Key key, MemberId self, Deadline deadline, Deadline answers) {
-        Session session = table.session();
-        Outcome<CommitResult> written =
-                table.submit(Transaction.builder().put(table.name(), key, MEMBER.encode(self)), answers);
-        if (!session.succeeded(written)) {
-            return Turn.START_AGAIN;
-        }
-        long revision = written.orThrow().revision();
-        return table.await(KeyRange.prefix(prefix), deadline, () -> {
-                    if (!session.group().self().equals(self)) {
-                        return Optional.of(Turn.START_AGAIN);
-                    }
-                    return holdersBefore(revision, answers) < permits
-                            ? Optional.of(Turn.GRANTED)
-                            : Optional.<Turn>empty();
-                })
-                .orElse(Turn.TIMED_OUT);
-    }
-
-    /** Also deletes the rows of members that are gone. If that fails, the next caller tries again. */
-    private int holdersBefore(long revision, Deadline deadline) {
-        int holders = 0;
-        for (Row row : table.scan(KeyRange.prefix(prefix), deadline).toList()) {
-            if (table.session().isGone(MEMBER.decode(Table.bytes(row))::equals)) {
-                var unused = table.database().delete(table.name(), row.key());
-            } else if (row.revision() < revision) {
-                holders++;
-            }
-        }
-        return holders;
+    private Optional<Permit> acquire(Deadline deadline) {
+        return Lease.acquire(target, deadline).map(lease -> new Permit(lease.hold()));
     }
 
     /** One permit of a semaphore. Thread-safe. */

@@ -2,11 +2,15 @@ package org.consort.objects;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.consort.MemberId;
+import org.consort.Registration;
+import org.consort.database.LockHandle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,36 +18,89 @@ import org.slf4j.LoggerFactory;
 final class Hold {
 
     private static final Logger LOG = LoggerFactory.getLogger(Hold.class);
+    private static final String LEAVING = "this node is leaving the group";
 
     private final Session session;
-    private final String what;
+    private final Lease.Target target;
     private final MemberId member;
-    private final Supplier<CompletableFuture<?>> release;
-
+    private final LockHandle handle;
+    private final Thread acquirer = Thread.currentThread();
     /** Completes with the reason if it is lost, and without one if it is released. */
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
+    /** Completes when the group is told to release it. */
+    private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
 
-    Hold(Session session, String what, MemberId member, Supplier<CompletableFuture<?>> release) {
-        this.session = session;
-        this.what = what;
+    private final Queue<CompletableFuture<Void>> listenerCalls = new ConcurrentLinkedQueue<>();
+
+    Hold(Lease.Target target, MemberId member, LockHandle handle) {
+        this.session = target.table().session();
+        this.target = target;
         this.member = member;
-        this.release = release;
+        this.handle = handle;
+    }
+
+    /**
+     * Begins to watch for its loss.
+     *
+     * @throws org.consort.NotExecutedException if the node is leaving
+     */
+    void watch() {
+        Registration delay = session.group().delayLeave(this::nodeLeaves);
+        Registration released = session.database().onRelease(handle, () -> {
+            check();
+            lose("someone else has released it, or its member was excluded");
+        });
+        session.add(this);
+        var unused = givenUp.thenRun(() -> {
+            session.remove(this);
+            released.close();
+            delay.close();
+        });
+    }
+
+    /** The holder gets most of the time to finish its work, and the rest to notice that it must stop. */
+    private void nodeLeaves(Duration limit) {
+        if (target.belongsToThread() && !acquirer.isAlive()) {
+            var unused = revoke().thenCompose(told -> giveUp());
+        } else {
+            Threads.schedule(limit.toNanos() / 4 * 3, () -> {
+                var unused = revoke();
+            });
+        }
+    }
+
+    /** Tells the holder to stop because the node leaves, but keeps others out until it releases. Completes when the listeners have returned. */
+    CompletableFuture<Void> revoke() {
+        return end.complete(lost(LEAVING))
+                ? CompletableFuture.allOf(listenerCalls.toArray(CompletableFuture<?>[]::new))
+                : CompletableFuture.completedFuture(null);
     }
 
     Session session() {
         return session;
     }
 
+    LockHandle handle() {
+        return handle;
+    }
+
     /** Gives it up if the lease has expired. */
     void check() {
-        if (end.isDone()) {
-            return;
+        if (!givenUp.isDone()) {
+            session.whyExpired(member).ifPresent(this::lose);
         }
-        Optional<String> why = session.whyExpired(member).map(cause -> what + " was lost, because " + cause);
-        if (why.isPresent() && end.complete(why)) {
-            LOG.warn("CONSORT-O103 group={} {}", session.group().name(), why.get());
-            var unused = tellGroup();
+    }
+
+    private void lose(String cause) {
+        Optional<String> why = lost(cause);
+        if (end.complete(why)) {
+            LOG.warn("CONSORT-O103 group={} {}", session.group().name(), why.orElseThrow());
         }
+        var unused = giveUp();
+    }
+
+    private Optional<String> lost(String cause) {
+        return Optional.of(target.what() + " was lost, because " + cause);
     }
 
     boolean isValid() {
@@ -64,18 +121,24 @@ final class Hold {
 
     void onLost(Consumer<String> listener) {
         requireNonNull(listener, "listener");
-        var unused = end.thenAccept(why -> why.ifPresent(reason -> Threads.execute(() -> listener.accept(reason))));
+        CompletableFuture<Void> returned = new CompletableFuture<>();
+        listenerCalls.add(returned);
+        var unused = end.thenAccept(why -> why.ifPresent(reason -> ListenerPool.LOSSES.execute(() -> {
+            ListenerPool.call(() -> listener.accept(reason));
+            returned.complete(null);
+        })));
     }
 
     void release() {
         check();
-        if (end.complete(Optional.empty())) {
-            session.awaitRelease(tellGroup());
-        }
+        end.complete(Optional.empty());
+        session.awaitRelease(giveUp());
     }
 
-    private CompletableFuture<Void> tellGroup() {
-        session.remove(this);
-        return session.sendUntilAnswered(release);
+    /** Tells the group to release it, unless that was done. */
+    CompletableFuture<Void> giveUp() {
+        return givenUp.complete(null)
+                ? session.sendUntilAnswered(() -> target.release().apply(handle))
+                : givenUp;
     }
 }

@@ -2,6 +2,7 @@ package org.consort.objects;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Group;
@@ -16,13 +17,15 @@ import org.consort.database.Transaction;
  * <p>The IDs of one generator object increase. Those of different objects and members are not ordered, and there are gaps. The first block has 64
  * IDs, and each further one is twice as large, up to about a million. So keep the object, and do not create one for each ID.
  *
- * <p><b>IDs repeat if the group loses its state.</b> If they outlive the group, make it durable. The {@linkplain org.consort.objects package}
- * describes threads and errors.
+ * <p>IDs do not repeat even if the group loses its state. Like {@linkplain org.consort.database.Database#tokenBase fencing tokens}, they start from
+ * the time at which the group was founded, which leaves room for a billion IDs a second. So they have 19 digits: put them into JSON as strings.
+ * The {@linkplain org.consort.objects package} describes threads and errors.
  */
 public final class IdGenerator {
 
     private static final long FIRST_BLOCK = 64;
     private static final long LARGEST_BLOCK = 1 << 20;
+    private static final long IDS_PER_TOKEN = 256;
 
     private final Table table;
     private final Key key;
@@ -49,20 +52,32 @@ public final class IdGenerator {
             if (id <= current.last()) {
                 return id;
             }
-            // Threads that get here together reserve a block each, and the first one counts. So none waits for
-            // another's timeout.
-            block.compareAndSet(current, reserve(Math.min(2 * current.size(), LARGEST_BLOCK)));
+            replace(current);
         }
     }
 
-    private Block reserve(long size) {
+    /** One thread reserves the next block for all. After the deadline, the caller asks again. */
+    private void replace(Block usedUp) {
         Deadline deadline = Deadline.forRequest();
+        var unused = table.session().inTurn(this, deadline, () -> {
+            if (usedUp.equals(block.get())) {
+                block.set(reserve(Math.min(2 * usedUp.size(), LARGEST_BLOCK), deadline));
+            }
+            return Optional.empty();
+        });
+    }
+
+    private Block reserve(long size, Deadline deadline) {
         Outcome<CommitResult> outcome;
+        long base;
         do {
-            // After an unknown outcome, a block may stay unused.
+            // A block stays unused if its outcome is unknown, or if it is unknown to which base it belongs.
+            base = table.database().tokenBase();
             outcome = table.submit(Transaction.builder().add(table.name(), key, size), deadline);
-        } while (outcome instanceof Outcome.Unknown && !deadline.isOver());
-        long last = DistributedCounter.sum(outcome.orThrow());
+        } while (outcome.isDone()
+                ? base != table.database().tokenBase()
+                : outcome instanceof Outcome.Unknown && !deadline.isOver());
+        long last = base * IDS_PER_TOKEN + DistributedCounter.sum(outcome.orThrow());
         return new Block(new AtomicLong(last - size), last, size);
     }
 }

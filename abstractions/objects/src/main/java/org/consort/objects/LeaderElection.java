@@ -2,6 +2,7 @@ package org.consort.objects;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,11 +12,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.MemberId;
+import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.database.CommitResult;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
+import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
@@ -33,15 +39,15 @@ import org.slf4j.LoggerFactory;
  * });
  * }</pre>
  *
- * <p>Candidates queue for a {@link DistributedLock fair lock}. Close a candidate before its node leaves the group: otherwise its task is interrupted
- * at the same time as the successor starts. Leadership is a {@link Lease}, so a leader that was paused may still
+ * <p>Candidates queue for a {@link DistributedLock fair lock}. When a node leaves the group, its candidates withdraw first, and their
+ * tasks have {@code leave.grace.ms} to end. Leadership is a {@link Lease}, so a leader that was paused may still
  * run for a moment after its successor has started. {@linkplain DistributedMap#fencedBy Fence} the writes that must not overlap. This election has
  * nothing to do with the leader of the group's protocol.
  */
 public final class LeaderElection {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
-    private static final Codec<MemberId> MEMBER = Codec.of(MemberId.class);
+    private static final Codec<Long> TOKEN = Codec.of(Long.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -77,9 +83,14 @@ public final class LeaderElection {
      *
      * @return withdraws the candidate when it is closed. Closing interrupts the task, and waits until it has ended and another candidate can lead.
      *     Closing does not wait in the task itself, in a callback of a group, or in an interrupted thread
+     * @throws org.consort.NotExecutedException if the node is leaving the group
      */
     public Registration run(Task task) {
         Candidate candidate = new Candidate(requireNonNull(task, "task"));
+        Registration delay = table.session().group().delayLeave(candidate::nodeLeaves);
+        // Only its lease has to delay the leave.
+        var unused =
+                CompletableFuture.anyOf(candidate.withdrawn, candidate.ended).thenRun(delay::close);
         candidate.thread.start();
         return candidate;
     }
@@ -93,8 +104,8 @@ public final class LeaderElection {
             return Optional.empty();
         }
         return table.get(key, Deadline.forRequest())
-                .map(row -> MEMBER.decode(Table.bytes(row)))
-                .filter(leader -> !table.session().isGone(leader::equals));
+                .flatMap(Row::writer)
+                .filter(leader -> !table.session().isGone(leader));
     }
 
     /**
@@ -105,7 +116,7 @@ public final class LeaderElection {
         requireNonNull(listener, "listener");
         AtomicBoolean isClosed = new AtomicBoolean();
         List<Optional<MemberId>> reported = new ArrayList<>();
-        Runnable update = Threads.serial(() -> {
+        Runnable update = ListenerPool.EVENTS.serial(() -> {
             Optional<MemberId> leader = leader();
             if (!reported.contains(leader) && !isClosed.get()) {
                 reported.clear();
@@ -113,7 +124,7 @@ public final class LeaderElection {
                 listener.accept(leader);
             }
         });
-        Registration changes = table.onChange(KeyRange.only(key), update);
+        Registration changes = table.onChange(KeyRange.only(key), event -> true, () -> true, update);
         update.run();
         return () -> {
             isClosed.set(true);
@@ -121,13 +132,15 @@ public final class LeaderElection {
         };
     }
 
-    /** The leader locks the election's row, and writes its ID there for observers. */
+    /** The leader locks the election's row, and writes its token there. Observers read who has written the row. */
     private final class Candidate implements Registration {
 
         private final Task task;
         private final Thread thread = Threads.daemon("consort-leader-" + key, this::campaign);
         private final CompletableFuture<Void> withdrawn = new CompletableFuture<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        private volatile Optional<Duration> leaveLimit = Optional.empty();
 
         Candidate(Task task) {
             this.task = task;
@@ -155,9 +168,10 @@ public final class LeaderElection {
             CompletableFuture<Void> interrupted =
                     lease.hold().end().thenAccept(loss -> loss.ifPresent(why -> thread.interrupt()));
             try {
-                byte[] self = MEMBER.encode(table.session().group().self());
-                Transaction.Builder announcement =
-                        Transaction.builder().put(table.name(), key, self).withLock(lease.handle());
+
+                Transaction.Builder announcement = Transaction.builder()
+                        .put(table.name(), key, TOKEN.encode(lease.fencingToken()))
+                        .withLock(lease.handle());
                 table.submit(announcement, Deadline.interruptible(Long.MAX_VALUE))
                         .orThrow();
                 if (!withdrawn.isDone() && lease.isValid()) {
@@ -171,6 +185,9 @@ public final class LeaderElection {
                 }
                 LOG.debug("election={} the task of a former leader has ended", key, e);
             } finally {
+                // A task that has returned may have started work that only onLost ends.
+                leaveLimit.ifPresent(
+                        limit -> Blocking.awaitUninterruptibly(lease.hold().revoke(), limit.toNanos()));
                 lease.hold().release();
                 // The interrupt must not hit the next term.
                 Blocking.join(interrupted);
@@ -178,11 +195,30 @@ public final class LeaderElection {
         }
 
         private CompletableFuture<?> resign(LockHandle handle) {
-            return table.database()
-                    .submit(Transaction.builder()
-                            .delete(table.name(), key)
-                            .withLockThenUnlock(handle)
-                            .build());
+            Database database = table.database();
+            Transaction held = Transaction.builder()
+                    .delete(table.name(), key)
+                    .withLockThenUnlock(handle)
+                    .build();
+            Transaction released = Transaction.builder()
+                    .ifValue(table.name(), key, TOKEN.encode(handle.token().index()))
+                    .delete(table.name(), key)
+                    .build();
+            CompletableFuture<CommitResult> result = database.submit(held);
+            return Outcome.of(result)
+                    .thenCompose(outcome ->
+                            outcome.isRejected(DatabaseError.STALE_TOKEN) ? database.submit(released) : result);
+        }
+
+        private void nodeLeaves(Duration limit) {
+            leaveLimit = Optional.of(limit);
+            withdraw();
+        }
+
+        private void withdraw() {
+            if (withdrawn.complete(null)) {
+                thread.interrupt();
+            }
         }
 
         private void failed(Throwable failure) {
@@ -195,9 +231,7 @@ public final class LeaderElection {
         @Override
         public void close() {
             boolean isOwnThread = Thread.currentThread().equals(thread);
-            if (withdrawn.complete(null)) {
-                thread.interrupt();
-            }
+            withdraw();
             Deadline never = new Deadline(System.nanoTime(), Long.MAX_VALUE, true);
             while (!isOwnThread && Threads.mayWait() && !never.await(ended, REPORT_NANOS) && !never.isOver()) {
                 LOG.warn("CONSORT-O106 election={} the leader's task ignores its interrupt; waiting for it", key);

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consort.Outcome;
-import org.consort.View;
 import org.consort.database.DatabaseError;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
@@ -15,27 +14,44 @@ import org.consort.database.Transaction;
 /**
  * One grant of a {@link DistributedLock} or of leadership, with its fencing token. Thread-safe.
  *
- * <p>A lease is renewed automatically. It is lost when its member is excluded from the group, or when the group has not confirmed the membership for
+ * <p>A lease is renewed automatically. It is lost when someone else releases its lock, when its member leaves or is excluded,
+ * or when the group has not confirmed the membership for
  * three quarters of {@code suspicion.timeout.ms} (1.5 s by default). So a member that is cut off usually gives up before another takes over. This is
  * not guaranteed: a thread can be paused right after it has checked {@link #isValid}. Only fencing makes a late write harmless.
  */
 public final class Lease {
 
     private final Hold hold;
-    private final LockHandle handle;
 
-    private Lease(Hold hold, LockHandle handle) {
+    private Lease(Hold hold) {
         this.hold = hold;
-        this.handle = handle;
     }
 
     /**
      * What to request.
      *
      * @param what names it in messages
+     * @param belongsToThread whether only the thread that acquires it can release it
+     * @param request sends the request, with a timeout
      * @param release sends the request that releases it
      */
-    record Target(Table table, String what, LockRequest request, Function<LockHandle, CompletableFuture<?>> release) {}
+    record Target(
+            Table table,
+            String what,
+            boolean belongsToThread,
+            Function<Optional<Duration>, CompletableFuture<LockHandle>> request,
+            Function<LockHandle, CompletableFuture<?>> release) {
+
+        /** A lock of the database. */
+        Target(Table table, String what, LockRequest lock, Function<LockHandle, CompletableFuture<?>> release) {
+            this(
+                    table,
+                    what,
+                    true,
+                    timeout -> table.database().lock(timeout.map(lock::timeout).orElse(lock)),
+                    release);
+        }
+    }
 
     /** Returns empty at the deadline. */
     static Optional<Lease> acquire(Target target, Deadline deadline) {
@@ -43,18 +59,16 @@ public final class Lease {
         // A request that waits is withdrawn at the deadline. With a short timeout, even a free lock would be missed.
         boolean waits = deadline.isInfinite();
         do {
-            LockRequest locks = waits ? target.request() : target.request().timeout(Duration.ZERO);
+            Optional<Duration> timeout = waits ? Optional.empty() : Optional.of(Duration.ZERO);
             Session.Request request = session.newRequest();
             Outcome<LockHandle> outcome =
-                    target.table().send(() -> session.database().lock(locks), waits ? deadline : deadline.withGrace());
+                    target.table().send(() -> target.request().apply(timeout), waits ? deadline : deadline.withGrace());
             if (outcome.isRejected(DatabaseError.LOCKED)) {
                 waits = true;
             } else if (session.succeeded(outcome)) {
-                LockHandle handle = outcome.orThrow();
-                Optional<Hold> hold = session.hold(
-                        target.what(), request, () -> target.release().apply(handle), deadline.withGrace());
+                Optional<Hold> hold = session.hold(target, outcome.orThrow(), request, deadline.withGrace());
                 if (hold.isPresent()) {
-                    return Optional.of(new Lease(hold.get(), handle));
+                    return hold.map(Lease::new);
                 }
             }
         } while (!(waits ? deadline : deadline.withGrace()).isOver());
@@ -66,18 +80,18 @@ public final class Lease {
     }
 
     /**
-     * The fencing token, which is the index of the log entry that granted the lease. A later holder has a greater token. So a resource outside the
-     * group can reject every request with a smaller token than one that it has seen.
+     * The fencing token. A later holder has a greater token. So a resource outside the group can reject every request
+     * with a smaller token than one that it has seen.
      *
-     * <p>This holds within one {@linkplain View#line line} of the group. Tokens start again if a group loses its state and is founded anew.
+     * <p>Tokens {@linkplain org.consort.database.Database#tokenBase keep rising} even if the group loses its state and is founded again.
      */
     public long fencingToken() {
-        return handle.token().index();
+        return handle().token().index();
     }
 
     /** The database's lock. Pass it to {@link Transaction.Builder#ifHeld} to fence a transaction. */
     public LockHandle handle() {
-        return handle;
+        return hold.handle();
     }
 
     /** Whether the lease is neither released nor known to be lost. Once false, it stays false. Sends no message. */
@@ -86,8 +100,8 @@ public final class Lease {
     }
 
     /**
-     * Calls a listener once, with the reason, if the lease is lost or has been lost. It is not called after a normal release. It runs on a thread
-     * of its own.
+     * Calls a listener once, with the reason, if the lease is lost or has been lost. It is not called after a normal release. It may block, and does
+     * not wait behind the listeners of maps and topics.
      */
     public void onLost(Consumer<String> listener) {
         hold.onLost(listener);

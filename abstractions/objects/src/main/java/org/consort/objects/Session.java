@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.GroupListener;
@@ -26,6 +25,7 @@ import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.View;
 import org.consort.database.Database;
+import org.consort.database.LockHandle;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,9 +95,9 @@ final class Session {
      * Whether the member that wrote a row has left the group for good. Read the row before this call, so that the view is at least as new as the
      * row. A node that is joining again may have newer rows than its view, and so does not judge.
      */
-    boolean isGone(Predicate<MemberId> isWriter) {
+    boolean isGone(MemberId writer) {
         View view = group.view();
-        return view.contains(group.self()) && view.members().stream().noneMatch(member -> isWriter.test(member.id()));
+        return view.contains(group.self()) && !view.contains(writer);
     }
 
     // Requests
@@ -247,21 +247,30 @@ final class Session {
      *
      * @param request when the granted request was sent, and by which incarnation
      */
-    Optional<Hold> hold(String what, Request request, Supplier<CompletableFuture<?>> release, Deadline deadline) {
+    Optional<Hold> hold(Lease.Target target, LockHandle handle, Request request, Deadline deadline) {
+        Hold hold = new Hold(target, request.member(), handle);
+        boolean isWatched = false;
+        try {
+            if (isConfirmed(request, deadline)) {
+                hold.watch();
+                isWatched = true;
+            }
+        } finally {
+            if (!isWatched) {
+                var unused = hold.giveUp();
+            }
+        }
+        return isWatched ? Optional.of(hold) : Optional.empty();
+    }
+
+    private boolean isConfirmed(Request request, Deadline deadline) {
         confirm(request.sentNanos());
         // After a long wait, the grant may be as old as the request. The first answer may also be late, at the end of
         // an outage.
         for (int i = 0; i < 2 && System.nanoTime() - confirmedNanos.get() > leaseNanos / 4; i++) {
             var unused = send(this::askForConfirmation, deadline);
         }
-        if (whyExpired(request.member()).isPresent()) {
-            var unused = sendUntilAnswered(release);
-            return Optional.empty();
-        }
-        Hold hold = new Hold(this, what, request.member(), release);
-        holds.add(hold);
-        startTicking();
-        return Optional.of(hold);
+        return whyExpired(request.member()).isEmpty();
     }
 
     /** The incarnation of this node, and the time, before a request was sent. */
@@ -291,6 +300,11 @@ final class Session {
         if (Threads.mayWait()) {
             await(released, Deadline.uninterruptible(leaseNanos));
         }
+    }
+
+    void add(Hold hold) {
+        holds.add(hold);
+        startTicking();
     }
 
     void remove(Hold hold) {

@@ -32,7 +32,7 @@ final class Subscription implements Registration {
     private final Runnable gapListener;
     private final Queue<Notification> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private final Runnable deliverSoon = Threads.serial(this::deliver);
+    private final Runnable deliverSoon = ListenerPool.EVENTS.serial(this::deliver);
 
     /** Guards {@link #watch}. */
     private final Lock lock = new ReentrantLock();
@@ -71,7 +71,11 @@ final class Subscription implements Registration {
         for (Notification next = queue.poll(); next != null; next = queue.poll()) {
             queuedBytes.addAndGet(-next.bytes());
             if (!isClosed) {
-                Threads.runListener(next.call());
+                ListenerPool.call(next.call());
+            }
+            if (!queue.isEmpty() && ListenerPool.EVENTS.isContended()) {
+                deliverSoon.run();
+                return;
             }
         }
     }

@@ -12,6 +12,8 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -97,7 +99,10 @@ record Table(Session session, String name, Runnable beforeSubmit) {
     }
 
     Outcome<CommitResult> submit(Transaction.Builder steps, Deadline deadline) {
-        Transaction transaction = steps.build();
+        return submit(steps.build(), deadline);
+    }
+
+    Outcome<CommitResult> submit(Transaction transaction, Deadline deadline) {
         return send(
                 () -> {
                     beforeSubmit.run();
@@ -112,7 +117,11 @@ record Table(Session session, String name, Runnable beforeSubmit) {
 
     /** Returns false if a condition does not hold. This node's replica then contains the write that broke it. */
     boolean tryCommit(Transaction.Builder steps, Deadline deadline) {
-        Outcome<CommitResult> outcome = submit(steps, deadline);
+        return isCommitted(submit(steps, deadline));
+    }
+
+    /** Returns false after a conflict, and throws other failures. */
+    static boolean isCommitted(Outcome<CommitResult> outcome) {
         if (outcome instanceof Outcome.Failure<?> failure && !outcome.isRejected(DatabaseError.CONFLICT)) {
             throw failure.exception();
         }
@@ -133,7 +142,7 @@ record Table(Session session, String name, Runnable beforeSubmit) {
     }
 
     /** For a request that does not change the object, an unknown outcome is the same as no execution. */
-    private static <T> Outcome<T> notExecuted(Outcome<?> failure) {
+    static <T> Outcome<T> notExecuted(Outcome<?> failure) {
         if (failure instanceof Outcome.Unknown<?> unknown) {
             return new Outcome.NotExecuted<>(Outcome.Reason.BLOCKED, unknown.detail());
         }
@@ -196,22 +205,19 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         }
     }
 
-    /**
-     * Repeats an attempt after each change of these rows, of the view or of this node's state, until it has a result. Returns empty at the
-     * deadline.
-     */
-    <T> Optional<T> await(KeyRange range, Deadline deadline, Supplier<Optional<T>> attempt) {
-        Optional<T> result = attempt(attempt);
-        if (result.isPresent() || deadline.isOver()) {
-            return result;
-        }
+    /** Makes an attempt, and repeats it after each matching change of these rows until it has a result. Returns empty at the deadline. */
+    <T> Optional<T> await(
+            KeyRange range, Predicate<RowEvent> matches, Deadline deadline, Supplier<Optional<T>> attempt) {
         AtomicReference<CompletableFuture<Void>> change = new AtomicReference<>(new CompletableFuture<>());
-        try (Registration unused =
-                onChange(range, () -> requireNonNull(change.get()).complete(null))) {
+        try (Registration unused = onChange(
+                range,
+                matches,
+                session::hasLeft,
+                () -> requireNonNull(change.get()).complete(null))) {
             while (true) {
                 CompletableFuture<Void> next = new CompletableFuture<>();
                 change.set(next);
-                result = attempt(attempt);
+                Optional<T> result = attempt(attempt);
                 if (result.isPresent() || !session.await(next, deadline) || deadline.isOver()) {
                     return result;
                 }
@@ -236,9 +242,14 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         }
     }
 
-    /** Calls a trigger on the group's callback thread after each change of these rows, of the view or of this node's state. */
-    Registration onChange(KeyRange range, Runnable trigger) {
-        ChangeListener listener = new ChangeListener(trigger);
+    /**
+     * Calls a trigger on the group's callback thread after each matching change of these rows.
+     *
+     * @param membershipMatters whether to call it for a change of the view or of this node's state too
+     */
+    Registration onChange(
+            KeyRange range, Predicate<RowEvent> matches, BooleanSupplier membershipMatters, Runnable trigger) {
+        ChangeListener listener = new ChangeListener(matches, membershipMatters, trigger);
         Registration rows = database().watch(Watch.of(name, range), listener);
         Registration membership = session.group().listen(listener);
         return () -> {
@@ -247,11 +258,14 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         };
     }
 
-    private record ChangeListener(Runnable trigger) implements WatchListener, GroupListener {
+    private record ChangeListener(Predicate<RowEvent> matches, BooleanSupplier membershipMatters, Runnable trigger)
+            implements WatchListener, GroupListener {
 
         @Override
         public void changed(long revision, List<RowEvent> events) {
-            trigger.run();
+            if (events.stream().anyMatch(matches)) {
+                trigger.run();
+            }
         }
 
         @Override
@@ -266,12 +280,16 @@ record Table(Session session, String name, Runnable beforeSubmit) {
 
         @Override
         public void onView(View view) {
-            trigger.run();
+            if (membershipMatters.getAsBoolean()) {
+                trigger.run();
+            }
         }
 
         @Override
         public void onState(Group.State state, String why) {
-            trigger.run();
+            if (membershipMatters.getAsBoolean()) {
+                trigger.run();
+            }
         }
     }
 }

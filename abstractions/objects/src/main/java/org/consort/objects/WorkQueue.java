@@ -2,26 +2,25 @@ package org.consort.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.consort.Group;
-import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.Registration;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
+import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
-import org.jspecify.annotations.Nullable;
+import org.consort.spi.ValueFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A first-in, first-out queue whose items stay until a worker acknowledges them.
@@ -38,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An item returns to its place in the queue if it is closed without an acknowledgement, or if its worker's member crashes, leaves or is excluded.
  * So each item is processed <em>at least once</em>. A worker that was paused may still be working on an item that another has taken since.
  *
+ * <p>An item that fails repeatedly does not block the others, and is never discarded. From its second attempt on, it returns to the back of the
+ * queue. If it was closed, that is logged, and happens after a delay that doubles from 100 ms to a minute.
+ *
  * <p>An item has at most 1.5 MiB. All queues of a group share the table {@code objects.queues}, which holds 1 GiB by default. The
  * {@linkplain org.consort.objects package} describes threads, timeouts and errors.
  *
@@ -45,51 +47,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkQueue<T> {
 
-    private static final Codec<Claim> CLAIM = Codec.of(Claim.class);
-
-    /** On average, one of this many acknowledgements rewrites the barrier. */
-    private static final int BARRIER_INTERVAL = 1024;
+    private static final Logger LOG = LoggerFactory.getLogger(WorkQueue.class);
+    private static final long FIRST_DELAY_MILLIS = 100;
+    private static final long LONGEST_DELAY_MILLIS = 60_000;
 
     private final Table table;
+    private final String name;
     private final Codec<T> codec;
     private final Key prefix;
-    private final KeyRange claims;
-    private volatile @Nullable Cursor cursor;
 
-    /**
-     * No claim is, or will ever be, before this key. The database keeps deleted rows for a while, and a scan from the start would pass over thousands.
-     *
-     * <p>An item's position is the revision that its producer had seen, so an item can appear before older ones. The barrier, the row with the key
-     * {@link #prefix}, limits that: an add fails unless its producer has seen the barrier's last revision.
-     *
-     * @param member another incarnation may have the state of another history
-     */
-    private record Cursor(MemberId member, Key from) {}
-
-    /**
-     * The row that says who works on an item. It is separate from the item, whose value is therefore sent only once. It is written with the item and
-     * keeps its size, so workers can drain a table that is full.
-     *
-     * @param incarnation of the worker's member; 0 if the item is free
-     * @param nameHash of the worker's member
-     * @param nonce tells apart the claims of one member
-     */
-    private record Claim(long incarnation, int nameHash, int attempt, long nonce) {
-
-        static byte[] free(int attempts) {
-            return CLAIM.encode(new Claim(0, 0, attempts, 0));
-        }
-
-        boolean isOf(MemberId member) {
-            return member.incarnation() == incarnation && member.name().hashCode() == nameHash;
-        }
-    }
-
-    WorkQueue(Table table, String name, Codec<T> codec) {
-        this.table = table;
+    private WorkQueue(Group group, String name, Codec<T> codec) {
+        this.table = Table.of(group, "objects.queues");
+        this.name = name;
         this.codec = requireNonNull(codec, "codec");
         this.prefix = Table.prefix(name);
-        this.claims = KeyRange.prefix(Table.append(prefix, new byte[] {'c'}));
     }
 
     /** Returns the queue of this name, with a {@linkplain Codec#of(Class) built-in codec}. */
@@ -99,54 +70,13 @@ public final class WorkQueue<T> {
 
     /** Returns the queue of this name. */
     public static <T> WorkQueue<T> of(Group group, String name, Codec<T> codec) {
-        return new WorkQueue<>(Table.of(group, "objects.queues"), name, codec);
+        return new WorkQueue<>(group, name, codec);
     }
 
     /** Adds an item behind all items that were added before this call, on any member. */
     public void add(T value) {
         byte[] bytes = codec.encode(requireNonNull(value, "value"));
-        Deadline deadline = Deadline.forRequest();
-        Transaction.Builder steps;
-        do {
-            // After this read, the revision is greater than the position of every item whose add has completed.
-            Optional<Row> barrier = table.read(prefix, deadline).orThrow();
-            steps = barrier.isPresent()
-                    ? Transaction.builder()
-                            .ifRevision(table.name(), prefix, barrier.get().revision())
-                    : Transaction.builder().ifAbsent(table.name(), prefix).put(table.name(), prefix, new byte[0]);
-            Key claimKey = claimKey(table.database().revision(), UUID.randomUUID());
-            steps.put(table.name(), claimKey, Claim.free(0)).put(table.name(), itemKey(claimKey), bytes);
-        } while (!table.tryCommit(steps, deadline));
-    }
-
-    private Key claimKey(long revision, UUID unique) {
-        return Table.append(
-                claims.from(),
-                ByteBuffer.allocate(3 * Long.BYTES)
-                        .putLong(revision)
-                        .putLong(unique.getMostSignificantBits())
-                        .putLong(unique.getLeastSignificantBits())
-                        .array());
-    }
-
-    /** Reads the claims of this node's replica, and advances the cursor. */
-    private Iterator<Row> scanClaims(Deadline deadline) {
-        Group group = table.session().group();
-        MemberId self = group.self();
-        if (!group.view().contains(self)) {
-            // The node is rejoining. Its rows may be from a history that the group does not continue.
-            return table.rows(claims, () -> deadline);
-        }
-        Cursor last = cursor;
-        Key from = last != null && last.member().equals(self) ? last.from() : claims.from();
-        // The barrier first: the scan then sees every item that is positioned before it.
-        Key limit = claimKey(table.get(prefix, deadline).map(Row::revision).orElse(0L), new UUID(0, 0));
-        Optional<Row> first = table.first(new KeyRange(from, claims.to()), deadline);
-        cursor = new Cursor(
-                self,
-                first.map(Row::key).filter(key -> key.compareTo(limit) < 0).orElse(limit));
-        return first.map(row -> table.rows(new KeyRange(row.key(), claims.to()), () -> deadline))
-                .orElse(Collections.emptyIterator());
+        table.commit(Transaction.builder().enqueue(table.name(), prefix, bytes));
     }
 
     /** Takes the first item that no worker has. Waits for as long as it takes. */
@@ -162,101 +92,68 @@ public final class WorkQueue<T> {
     /** The number of items that are not acknowledged, including those that workers have. Takes time in proportion to that number. */
     public long size() {
         var unused = table.read(prefix);
-        return table.scan(claims, Deadline.forRequest()).count();
+        return table.scan(KeyRange.prefix(prefix), Deadline.forRequest()).count();
     }
 
     private Optional<Item> poll(Deadline deadline) throws InterruptedException {
         Deadline answers = deadline.withGrace();
-        Optional<Item> item = Optional.empty();
-        if (table.session().succeeded(table.read(prefix, answers))) {
-            // Threads of this node would all claim the same item, and all but one would fail.
-            Supplier<Optional<Item>> attempt = () -> inTurn("claim", answers, () -> claimFirst(answers));
-            item = table.await(claims, Deadline.uninterruptible(0), attempt);
-            if (item.isEmpty() && !deadline.isOver()) {
-                // Only one of them watches the table, so that a change does not wake all.
-                item = inTurn("wait", deadline, () -> table.await(claims, deadline, attempt));
-            }
+        Optional<Item> item = claim(answers);
+        if (item.isEmpty() && !deadline.isOver()) {
+            // Only one idle worker of this node watches the queue, so that a new item does not wake all of them.
+            item = table.session()
+                    .inTurn(
+                            List.of(table.name(), prefix),
+                            deadline,
+                            () -> table.await(
+                                    KeyRange.prefix(prefix), WorkQueue::isFree, deadline, () -> claim(answers)));
         }
         return Deadline.orInterrupted(item);
     }
 
-    private Optional<Item> inTurn(String purpose, Deadline deadline, Supplier<Optional<Item>> action) {
-        return table.session().inTurn(List.of(table.name(), prefix, purpose), deadline, action);
+    private static boolean isFree(RowEvent event) {
+        return event.row().filter(row -> row.version() % 2 == 1).isPresent();
     }
 
-    private Optional<Item> claimFirst(Deadline deadline) {
-        Iterator<Row> rows = scanClaims(deadline);
-        while (rows.hasNext() && !deadline.isOver()) {
-            Row row = rows.next();
-            Claim last = CLAIM.decode(Table.bytes(row));
-            if (last.incarnation() == 0 || table.session().isGone(last::isOf)) {
-                Optional<Item> item = claim(row, last.attempt(), deadline);
-                if (item.isPresent()) {
-                    return item;
-                }
-                // Another member was faster, and may have taken more items since this page was read.
-                rows = scanClaims(deadline);
+    /** Returns empty if no item is free, or at the deadline. */
+    private Optional<Item> claim(Deadline deadline) {
+        while (!deadline.isOver()) {
+            Outcome<Optional<Item>> outcome = table.send(this::sendClaim, deadline);
+            if (table.session().succeeded(outcome)) {
+                return outcome.orThrow();
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Item> claim(Row row, int attempts, Deadline deadline) {
-        Session session = table.session();
-        MemberId self = session.group().self();
-        Claim claim = new Claim(
-                self.incarnation(),
-                self.name().hashCode(),
-                attempts + 1,
-                ThreadLocalRandom.current().nextLong());
-        Outcome<CommitResult> outcome = table.submit(
-                Transaction.builder()
-                        .ifRevision(table.name(), row.key(), row.revision())
-                        .put(table.name(), row.key(), CLAIM.encode(claim))
-                        .get(table.name(), itemKey(row.key())),
-                deadline);
-        // A claim in the name of an earlier incarnation would not keep other workers away.
-        if (outcome instanceof Outcome.Unknown
-                || outcome.isDone() && !session.group().self().equals(self)) {
-            var unused = giveBack(row.key(), claim, attempts);
-            return Optional.empty();
-        }
-        if (outcome.isRejected(DatabaseError.CONFLICT) || !session.succeeded(outcome)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Item(row.key(), claim, outcome.orThrow().rows().get(0).orElseThrow()));
-    }
-
-    private CompletableFuture<Void> giveBack(Key key, Claim claim, int attempts) {
-        Transaction release = ifClaimed(key, claim)
-                .put(table.name(), key, Claim.free(attempts))
-                .build();
-        return table.session().sendUntilAnswered(() -> table.database().submit(release));
-    }
-
-    private Transaction.Builder ifClaimed(Key key, Claim claim) {
-        return Transaction.builder().ifValue(table.name(), key, CLAIM.encode(claim));
-    }
-
-    private Key itemKey(Key claimKey) {
-        byte[] bytes = claimKey.bytes();
-        bytes[prefix.length()] = 'i';
-        return Key.of(bytes);
+    /** If the caller cancels the future, the item returns to the queue. */
+    private CompletableFuture<Optional<Item>> sendClaim() {
+        // An item that is in progress when its node leaves would be processed twice.
+        Registration leaveDelay = table.session().group().delayLeave(limit -> {});
+        CompletableFuture<Outcome<Optional<Item>>> answer = new CompletableFuture<>();
+        Transaction claim = Transaction.builder().claim(table.name(), prefix).build();
+        var unused = Outcome.of(table.database().submit(claim)).thenAccept(outcome -> {
+            Outcome<Optional<Item>> item =
+                    outcome.map(result -> result.rows().get(0).map(row -> new Item(row, leaveDelay)));
+            Optional<Item> claimed = item.isDone() ? item.orThrow() : Optional.empty();
+            if (!answer.complete(item) || claimed.isEmpty()) {
+                leaveDelay.close();
+                claimed.ifPresent(unwanted -> unwanted.requeueAfter(0));
+            }
+        });
+        return ValueFuture.of(answer);
     }
 
     /** An item that a worker has taken. Close it after use. Any thread may use it, one at a time. */
     public final class Item implements AutoCloseable {
 
-        private final Key claimKey;
-        private final Claim claim;
         private final Row row;
+        private final Registration leaveDelay;
         private volatile boolean isAcknowledged;
+        private volatile boolean isClosed;
 
-        private Item(Key claimKey, Claim claim, Row row) {
-            this.claimKey = claimKey;
-            this.claim = claim;
+        private Item(Row row, Registration leaveDelay) {
             this.row = row;
+            this.leaveDelay = leaveDelay;
         }
 
         /** Decodes the value. If the codec throws, the item can still be acknowledged. */
@@ -264,37 +161,72 @@ public final class WorkQueue<T> {
             return codec.decode(Table.bytes(row));
         }
 
-        /** How often the item has been taken, including this time. Use it to give up on an item that fails again and again. */
+        /**
+         * How often the item has been taken, including this time. Use it to give up on an item that fails again and again. A call that was
+         * interrupted or timed out while the item was on its way counts too.
+         */
         public int attempt() {
-            return claim.attempt();
+            return (int) Math.min(row.version() / 2, Integer.MAX_VALUE);
         }
 
         /**
-         * Removes the item from the queue. Returns false if it was closed or another worker has taken it since, so that it may be processed twice.
+         * Removes the item from the queue. Returns false if it was closed or its member was excluded since, so that it may be processed twice.
          * Repeating a successful call returns true. After an {@link org.consort.OutcomeUnknownException}, false may also mean that the first call has
          * removed it.
          */
         public boolean ack() {
-            if (!isAcknowledged) {
-                Transaction.Builder removal = ifClaimed(claimKey, claim)
-                        .delete(table.name(), claimKey)
-                        .delete(table.name(), row.key());
-                if (claim.nonce() % BARRIER_INTERVAL == 0) {
-                    removal.put(table.name(), prefix, new byte[0]);
-                }
-                if (table.tryCommit(removal, Deadline.forRequest())) {
-                    isAcknowledged = true;
-                }
+            if (!isAcknowledged && !isClosed) {
+                isAcknowledged = Table.isCommitted(table.send(
+                        () -> ifClaimed(steps -> steps.delete(table.name(), row.key())), Deadline.forRequest()));
+                leaveDelay.close();
             }
             return isAcknowledged;
         }
 
-        /** Returns the item to the queue, unless it was acknowledged. Waits as {@link DistributedLock#unlock} does. */
+        /** Returns the item to the queue, unless it was acknowledged. After its first attempt, this waits as {@link DistributedLock#unlock} does. */
         @Override
         public void close() {
-            if (!isAcknowledged) {
-                table.session().awaitRelease(giveBack(claimKey, claim, claim.attempt()));
+            if (isAcknowledged || isClosed) {
+                return;
             }
+            isClosed = true;
+            leaveDelay.close();
+            if (attempt() == 1) {
+                table.session().awaitRelease(requeue());
+                return;
+            }
+            long millis =
+                    (long) Math.min(FIRST_DELAY_MILLIS * Math.pow(2, attempt() - 2), (double) LONGEST_DELAY_MILLIS);
+            LOG.warn(
+                    "CONSORT-O108 group={} queue={} item={} has failed {} times, and returns in {} ms",
+                    table.session().group().name(),
+                    name,
+                    row.createRevision(),
+                    attempt(),
+                    millis);
+            requeueAfter(millis);
+        }
+
+        /** This member keeps its claim meanwhile. If it ends, the group frees the item. */
+        private void requeueAfter(long millis) {
+            Threads.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
+                var unused = requeue();
+            });
+        }
+
+        private CompletableFuture<Void> requeue() {
+            return table.session().sendUntilAnswered(() -> ifClaimed(steps -> steps.requeue(table.name(), row.key())));
+        }
+
+        private CompletableFuture<CommitResult> ifClaimed(UnaryOperator<Transaction.Builder> steps) {
+            // A later incarnation may have another history, in which this key and revision belong to another item.
+            if (!row.writer().equals(Optional.of(table.session().group().self()))) {
+                return ValueFuture.failed(
+                        new Outcome.Rejected<>(DatabaseError.CONFLICT, "the worker's member was excluded"));
+            }
+            return table.database()
+                    .submit(steps.apply(Transaction.builder().ifRevision(table.name(), row.key(), row.revision()))
+                            .build());
         }
     }
 }

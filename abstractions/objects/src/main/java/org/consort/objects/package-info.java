@@ -6,7 +6,7 @@
  * many. Creating an object sends no message. Names have 1 to 256 bytes of UTF-8, without the character NUL. No argument may be null.
  *
  * <p><b>Threads.</b> All objects are thread-safe. Methods that ask the group block, so they throw {@link IllegalStateException} in a callback of a group.
- * The listeners in this package run on threads of their own, and may block. All these threads are daemons.
+ * The listeners in this package share a pool of threads, and may block. All these threads are daemons.
  *
  * <p><b>Errors.</b> A method waits while the node joins or rejoins, and while the group is busy or blocked. If it has no timeout and does
  * not wait for another caller, it gives up when a request takes 30 seconds, and an interrupt does not end it. It then throws

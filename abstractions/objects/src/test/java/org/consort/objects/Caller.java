@@ -15,21 +15,32 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.database.Database;
+import org.consort.spi.Blocking;
 
 /** A call on a thread of its own. */
 record Caller<T>(Thread thread, CompletableFuture<T> result) {
 
+    private static final ThreadLocal<ThreadKind> KIND = ThreadLocal.withInitial(() -> ThreadKind.PLAIN);
+
+    /** Uses the same kind of thread as the present one. */
     static <T> Caller<T> start(Callable<T> call) {
+        return start(KIND.get(), call);
+    }
+
+    static <T> Caller<T> start(ThreadKind kind, Callable<T> call) {
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
         CompletableFuture<T> result = new CompletableFuture<>();
-        Thread thread = Threads.daemon("caller", () -> {
+        kind.execute(() -> {
+            Thread.interrupted();
+            KIND.set(kind);
+            thread.complete(Thread.currentThread());
             try {
                 result.complete(call.call());
             } catch (Throwable e) {
                 result.completeExceptionally(e);
             }
         });
-        thread.start();
-        return new Caller<>(thread, result);
+        return new Caller<>(Blocking.join(thread), result);
     }
 
     /** Runs a call on so many threads for each group, and returns the results. */
@@ -71,7 +82,7 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
     }
 
     T join() {
-        return result.copy().orTimeout(60, TimeUnit.SECONDS).join();
+        return Blocking.join(result.copy().orTimeout(60, TimeUnit.SECONDS));
     }
 
     Throwable failure() {

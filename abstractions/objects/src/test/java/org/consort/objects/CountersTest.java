@@ -19,6 +19,7 @@ import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@OnEachKindOfThread
 class CountersTest {
 
     @RegisterExtension

@@ -8,14 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import org.consort.ConsortException;
 import org.consort.GroupListener;
 import org.consort.NotExecutedException;
@@ -28,9 +31,11 @@ import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.Transaction;
 import org.consort.junit.ConsortExtension;
+import org.consort.spi.Blocking;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@OnEachKindOfThread
 class DistributedLockTest {
 
     @RegisterExtension
@@ -194,14 +199,22 @@ class DistributedLockTest {
         held.lock();
         DistributedMap<String, String> fenced = map("c").fencedBy(held.lease());
         fenced.put("k", "in time");
-        // The holder does not know of this release, as if it were paused.
-        consort.group("a").get(Database.class).unlock(held.lease().handle()).join();
-        assertTrue(held.isHeldByCurrentThread());
+        // The holder learns of the release on its callback thread, which is kept busy.
+        CompletableFuture<Void> isChecked = new CompletableFuture<>();
+        consort.group("a").listen(new GroupListener() {
+            @Override
+            public void onView(View view) {
+                isChecked.join();
+            }
+        });
+        var unused = consort.group("a").get(Database.class).unlock(held.lease().handle());
+        Caller.awaitLocks(consort.group("c"), 0);
 
         assertEquals(
                 DatabaseError.STALE_TOKEN,
                 assertThrows(RejectedException.class, () -> fenced.put("k", "late"))
                         .errorCode());
+        isChecked.complete(null);
     }
 
     @Test
@@ -298,5 +311,42 @@ class DistributedLockTest {
 
     private DistributedMap<String, String> map(String member) {
         return DistributedMap.of(consort.group(member), "m", String.class, String.class);
+    }
+
+    @Test
+    void tasks_that_a_holder_starts_in_the_common_pool_do_not_enter_as_the_holder() {
+        DistributedLock lock = lock("a");
+        Set<Long> tokens = ConcurrentHashMap.newKeySet();
+        lock.lock();
+        tokens.add(lock.fencingToken());
+        // More than the pool has spare threads for.
+        CompletableFuture<?>[] tasks = Stream.generate(() -> CompletableFuture.runAsync(() -> {
+                    lock.lock();
+                    tokens.add(lock.fencingToken());
+                    lock.unlock();
+                }))
+                .limit(300)
+                .toArray(CompletableFuture<?>[]::new);
+        DistributedCounter.of(consort.group("a"), "n").incrementAndGet();
+        lock.unlock();
+        Blocking.join(CompletableFuture.allOf(tasks));
+
+        assertEquals(301, tokens.size());
+    }
+
+    @Test
+    void a_lease_ends_when_someone_else_releases_its_lock() {
+        lock("a").lock();
+        CompletableFuture<String> lost = new CompletableFuture<>();
+        lock("a").lease().onLost(lost::complete);
+
+        consort.group("a")
+                .get(Database.class)
+                .unlock(lock("a").lease().handle())
+                .join();
+
+        assertFalse(lock("a").isHeldByCurrentThread());
+        assertTrue(lost.join().contains("someone else"));
+        assertThrows(LockLostException.class, lock("a")::unlock);
     }
 }

@@ -1,5 +1,6 @@
 package org.consort.objects;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +17,18 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.consort.Group;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.junit.ConsortExtension;
 import org.consort.spi.Utf8;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 
+@OnEachKindOfThread
 class DistributedMapTest {
 
     @RegisterExtension
@@ -139,5 +145,54 @@ class DistributedMapTest {
         map("b").clear();
 
         assertEquals(0, map("b").size());
+    }
+
+    @Test
+    void a_slow_function_gets_its_turn_beside_fast_writers_and_stays_on_its_thread() {
+        var slow = DistributedMap.of(consort.group("a"), "totals", String.class, Long.class);
+        var fast = DistributedMap.of(consort.group("b"), "totals", String.class, Long.class);
+        Thread caller = Thread.currentThread();
+        List<Caller<?>> waiting = new ArrayList<>();
+        Database database = consort.group("a").get(Database.class);
+        LongSupplier refused =
+                () -> Long.parseLong(requireNonNull(database.statistics().get("database.refused")));
+
+        Long result = slow.compute("k", (key, old) -> {
+            assertEquals(caller, Thread.currentThread());
+            if (old == null) {
+                fast.put("k", 1L);
+                return -1L;
+            }
+            long before = refused.getAsLong();
+            waiting.add(Caller.start(() -> fast.merge("k", 100L, Long::sum)));
+            waiting.add(Caller.start(() -> fast.put("k", 100L)));
+            Caller.awaitAt(consort.group("a"), () -> refused.getAsLong() >= before + 2);
+            return old + 1;
+        });
+
+        assertEquals(2L, result);
+        waiting.forEach(Caller::join);
+    }
+
+    @Test
+    void a_changed_record_is_read_correctly_or_refused_by_name() {
+        record Old(String from, String to) {}
+        record Reordered(String to, String from) {}
+        record Renamed(String payee, String payer) {}
+        Group group = consort.group("a");
+        DistributedMap.of(group, "r", Old.class, Old.class).put(new Old("a", "b"), new Old("c", "d"));
+
+        assertEquals(
+                new Reordered("d", "c"),
+                DistributedMap.of(group, "r", Reordered.class, Reordered.class).get(new Reordered("b", "a")));
+        var otherKeys = DistributedMap.of(group, "r", Renamed.class, Old.class);
+        for (Executable call : List.<Executable>of(
+                () -> DistributedMap.of(group, "r", Old.class, Renamed.class).get(new Old("a", "b")),
+                () -> otherKeys.get(new Renamed("b", "a")),
+                () -> otherKeys.put(new Renamed("b", "a"), new Old("", "")))) {
+            assertTrue(assertThrows(IllegalArgumentException.class, call)
+                    .toString()
+                    .contains("Renamed"));
+        }
     }
 }

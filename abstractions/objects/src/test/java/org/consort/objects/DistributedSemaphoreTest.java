@@ -7,19 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.GroupListener;
 import org.consort.View;
+import org.consort.database.Database;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@OnEachKindOfThread
 class DistributedSemaphoreTest {
-
-    private static final String TABLE = "objects.semaphores";
 
     @RegisterExtension
     final ConsortExtension consort = ConsortExtension.withMembers(3);
@@ -46,7 +48,7 @@ class DistributedSemaphoreTest {
                 return 0;
             };
         });
-        Caller.awaitRows(consort.group("a"), TABLE, 0);
+        Caller.awaitLocks(consort.group("a"), 0);
     }
 
     @Test
@@ -54,9 +56,9 @@ class DistributedSemaphoreTest {
         var first = semaphore("a").tryAcquire(Duration.ZERO).orElseThrow();
         assertTrue(semaphore("b").tryAcquire(Duration.ZERO).isPresent());
         assertEquals(Optional.empty(), semaphore("c").tryAcquire(Duration.ofMillis(50)));
-        Caller.awaitRows(consort.group("c"), TABLE, 2);
+        Caller.awaitLocks(consort.group("c"), 2);
         Caller<?> waiter = Caller.start(semaphore("c")::acquire);
-        Caller.awaitRows(consort.group("c"), TABLE, 3);
+        Caller.awaitLocks(consort.group("c"), 3);
         waiter.thread().interrupt();
         assertInstanceOf(InterruptedException.class, waiter.failure());
 
@@ -73,7 +75,7 @@ class DistributedSemaphoreTest {
         semaphore.acquire();
         semaphore.acquire();
         Caller.start(semaphore::acquire);
-        Caller.awaitRows(consort.group("a"), TABLE, 3);
+        Caller.awaitLocks(consort.group("a"), 3);
         FutureTask<?> inCallback = new FutureTask<>(semaphore::acquire);
         consort.group("a").listen(new GroupListener() {
             @Override
@@ -91,13 +93,13 @@ class DistributedSemaphoreTest {
         var lost = semaphore("a").acquire();
         semaphore("a").acquire();
         Caller<DistributedSemaphore.Permit> waiter = Caller.start(semaphore("b")::acquire);
-        Caller.awaitRows(consort.group("c"), TABLE, 3);
+        Caller.awaitLocks(consort.group("c"), 3);
 
         consort.kill("a");
 
         assertTrue(waiter.join().isValid());
         assertFalse(lost.isValid());
-        Caller.awaitRows(consort.group("c"), TABLE, 1);
+        Caller.awaitLocks(consort.group("c"), 1);
     }
 
     @Test
@@ -105,18 +107,31 @@ class DistributedSemaphoreTest {
         var held = semaphore("a").acquire();
         semaphore("a").acquire();
         Caller<DistributedSemaphore.Permit> waiter = Caller.start(semaphore("c")::acquire);
-        Caller.awaitRows(consort.group("a"), TABLE, 3);
+        Caller.awaitLocks(consort.group("a"), 3);
         consort.cut("c");
         consort.awaitView("a", "b");
         held.close();
         var taken = semaphore("b").tryAcquire(Duration.ZERO).orElseThrow();
         consort.heal();
         consort.awaitView("a", "b", "c");
-        Caller.awaitRows(consort.group("c"), TABLE, 3);
+        Caller.awaitLocks(consort.group("c"), 3);
         assertFalse(waiter.result().isDone());
 
         taken.close();
 
         assertTrue(waiter.join().isValid());
+    }
+
+    @Test
+    void callers_that_are_refused_do_not_keep_others_from_a_free_permit() {
+        List<Boolean> granted = Caller.onAll(
+                consort.groups(),
+                10,
+                group -> () -> DistributedSemaphore.of(group, "s", 2)
+                        .tryAcquire(Duration.ZERO)
+                        .isPresent());
+
+        assertEquals(2, Collections.frequency(granted, true));
+        assertEquals(2, consort.group("a").get(Database.class).locks().join().size());
     }
 }

@@ -79,7 +79,7 @@ class ExamplesTest {
     void next_id() {
         IdGenerator orders = IdGenerator.of(group, "orders");
         long id = orders.next();
-        assertEquals(1, id);
+        assertEquals(id + 1, orders.next());
     }
 
     @Test

@@ -16,6 +16,7 @@ import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@OnEachKindOfThread
 class TopicTest {
 
     @RegisterExtension

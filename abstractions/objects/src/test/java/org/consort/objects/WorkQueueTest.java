@@ -9,15 +9,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.consort.NotExecutedException;
 import org.consort.RejectedException;
 import org.consort.database.Database;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@OnEachKindOfThread
 class WorkQueueTest {
 
     @RegisterExtension
@@ -63,26 +66,32 @@ class WorkQueueTest {
         assertEquals(
                 IntStream.range(0, 450).boxed().toList(),
                 taken.stream().flatMap(List::stream).sorted().toList());
-        Caller.awaitRows(consort.group("a"), "objects.queues", 1);
+        Caller.awaitRows(consort.group("a"), "objects.queues", 0);
     }
 
     @Test
-    void a_worker_does_not_skip_an_item_whose_producer_was_slow() throws InterruptedException {
-        WorkQueue<Integer> worker = queue("a");
-        worker.add(1);
-        Database database = consort.group("a").get(Database.class);
-        AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
-        Table slow = new Table(Session.of(consort.group("b")), "objects.queues", () -> {
-            if (isFirstAttempt.getAndSet(false)) {
-                // The item has its position. Meanwhile, the barrier moves, and the worker's cursor follows it.
-                database.put("objects.queues", Table.prefix("q"), new byte[0]).join();
-                Caller.start(() -> worker.take().ack()
-                                && worker.poll(Duration.ZERO).isEmpty())
-                        .join();
-            }
-        });
-        new WorkQueue<>(slow, "q", Codec.of(Integer.class)).add(2);
-        assertEquals(2, worker.poll(Duration.ZERO).orElseThrow().value());
+    void competing_workers_need_one_entry_to_take_an_item() {
+        IntStream.range(0, 30).forEach(queue("a")::add);
+        long before = consort.group("a").readPoint().join().index();
+
+        Caller.onAll(consort.groups(), 10, group -> WorkQueue.of(group, "q", Integer.class)::take);
+
+        assertEquals(before + 30, consort.group("a").readPoint().join().index());
+    }
+
+    @Test
+    void an_item_that_always_fails_lets_others_pass_and_returns_after_a_delay() throws InterruptedException {
+        queue("a").add(1);
+        queue("a").add(2);
+        queue("a").take().close();
+        var failing = queue("a").take();
+        long closedNanos = System.nanoTime();
+        failing.close();
+
+        assertFalse(failing.ack());
+        assertEquals(2, queue("a").take().value());
+        assertEquals(3, queue("b").take().attempt());
+        assertTrue(System.nanoTime() - closedNanos >= TimeUnit.MILLISECONDS.toNanos(100));
     }
 
     @Test
@@ -123,5 +132,18 @@ class WorkQueueTest {
         assertThrows(RejectedException.class, () -> queue("a").add(2));
         queue("b").take().close();
         assertTrue(queue("b").take().ack());
+    }
+
+    @Test
+    void a_node_that_leaves_finishes_its_item_and_takes_no_other() throws InterruptedException {
+        queue("a").add(1);
+        queue("a").add(2);
+        var item = queue("b").take();
+        CompletableFuture<Void> left = consort.group("b").leave();
+
+        assertThrows(NotExecutedException.class, queue("b")::take);
+        assertTrue(item.ack());
+        left.join();
+        assertEquals(1, queue("a").take().attempt());
     }
 }

@@ -1,6 +1,7 @@
 package org.consort.spi.feature;
 
 import java.util.List;
+import org.consort.MemberId;
 import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureSet;
@@ -39,7 +40,7 @@ public final class FeatureCodec {
         out.putList(
                 feature.bundles(),
                 (to, bundle) -> to.putText(bundle.id()).putText(bundle.sha256()).putInt(bundle.sizeBytes()));
-        out.putText(feature.where());
+        out.putText(feature.where()).putText(feature.submitter());
     }
 
     private static FeatureDefinition definition(ByteReader in) {
@@ -48,6 +49,6 @@ public final class FeatureCodec {
         List<BundleArtifact> bundles = in.getList(
                 FeatureDefinition.MAX_BUNDLES,
                 from -> new BundleArtifact(from.getText(), from.getText(), from.getInt()));
-        return new FeatureDefinition(id, json, bundles, in.getText());
+        return new FeatureDefinition(id, json, bundles, in.getText(), in.getText(MemberId.NAME_LIMIT));
     }
 }

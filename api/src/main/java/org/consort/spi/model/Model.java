@@ -9,7 +9,8 @@ import org.consort.Outcome;
  * and creates the state machine for each incarnation of the member. A live node that was declared dead rejoins as another member with the
  * group's state. The model should hide this from its users as far as possible.
  *
- * <p>Users' registrations stay in effect: each new machine applies them from its first entry on. Requests never wait while no machine is in
+ * <p>Users' registrations stay in effect: each new machine applies them from the first entry that this node has not reported yet.
+ * Requests never wait while no machine is in
  * the group. Submissions then fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  *
  * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state that the old one has

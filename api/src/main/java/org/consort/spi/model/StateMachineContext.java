@@ -29,6 +29,25 @@ public interface StateMachineContext {
     CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level);
 
     /**
+     * Submits an entry that nobody waits for, such as the release of a lock. The host tries again until the entry is in the log or the incarnation
+     * has ended, even across an update of the model's bundle. Later submissions may overtake it.
+     *
+     * @param payload copied before the call returns
+     */
+    void submitUntilOrdered(ByteBuffer payload);
+
+    /** The index up to which this member has applied the log, for all models; 0 without a host. Call it only in {@link StateMachine#viewChanged}. */
+    default long appliedIndex() {
+        return 0;
+    }
+
+    /** This node's monotonic clock, like {@link System#nanoTime}. It must not affect the replicated state directly: put it into an entry. */
+    long nanoTime();
+
+    /** This node's wall clock, in milliseconds since 1970. It must not affect the replicated state directly: put it into an entry. */
+    long wallClockMillis();
+
+    /**
      * Calls back when this member has applied everything that the group had acknowledged at any member before this call. What the machine reads from
      * its state during the callback is linearizable. See {@link Group#readPoint} for the outcomes. While the machine is being replaced by an update,
      * the request fails with {@link Outcome.Reason#BUSY}.
@@ -78,8 +97,8 @@ public interface StateMachineContext {
      * Whether this node's setting {@code security.operators} allows a member to change what the group runs. The setting is local, so the
      * answer must not affect the replicated state directly: submit it as this member's vote.
      */
-    default boolean isOperator(MemberId member) {
-        return true;
+    default boolean isOperator(String member) {
+        return group().isOperator(member);
     }
 
     /** Runs a task on the group's thread. */

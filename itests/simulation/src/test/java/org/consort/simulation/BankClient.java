@@ -40,6 +40,7 @@ final class BankClient {
     private final List<LockHandle> held = new ArrayList<>();
     private final Map<LockHandle, String> vaults = new HashMap<>();
     private int number;
+    private long tokenBase;
 
     BankClient(BankWorkload bank, SeededRandom random, String name) {
         this.bank = bank;
@@ -228,6 +229,7 @@ final class BankClient {
         var unused = Outcome.of(database.lock(request)).thenAccept(reply -> {
             if (reply instanceof Outcome.Done<LockHandle> done) {
                 bank.locks.granted(vault.toString(), done.value().token().index());
+                tokenBase = done.value().token().index() - done.receipt().index();
                 held.add(done.value());
                 vaults.put(done.value(), vault.toString());
             }
@@ -254,7 +256,8 @@ final class BankClient {
         long called = bank.now();
         var unused = Outcome.of(database.submit(write)).thenAccept(reply -> {
             if (reply instanceof Outcome.Done<CommitResult> done) {
-                bank.locks.wrote(vault, grant.token().index(), done.receipt().index());
+                bank.locks.wrote(
+                        vault, grant.token().index(), tokenBase + done.receipt().index());
             }
             told(new Asked("uses its lock", called, List.of(), Map.of(vault, value)), reply);
         });

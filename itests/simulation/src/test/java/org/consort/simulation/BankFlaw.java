@@ -29,15 +29,17 @@ enum BankFlaw {
     private static final byte PUT_IF = 2;
     private static final byte TRANSACTION = 4;
     private static final int GRANT_BYTES = 25;
+    /** After the kind and the clock. */
+    private static final int GRANT_FLAG_AT = 1 + Long.BYTES;
 
     /** The entry as the flawed machine takes it. */
     Entry bend(Entry entry) {
         ByteBuffer bytes = entry.payload();
         int kind = bytes.hasRemaining() ? bytes.get(bytes.position()) : 0;
-        if (this == TAKES_STALE_TOKENS && kind == TRANSACTION && bytes.get(bytes.position() + 1) == 1) {
+        if (this == TAKES_STALE_TOKENS && kind == TRANSACTION && bytes.get(bytes.position() + GRANT_FLAG_AT) == 1) {
             // Removes the grant, and clears the flag that announces it.
-            ByteBuffer bent = without(bytes, 2, GRANT_BYTES);
-            return new Bent(entry, bent.put(1, (byte) 0));
+            ByteBuffer bent = without(bytes, GRANT_FLAG_AT + 1, GRANT_BYTES);
+            return new Bent(entry, bent.put(GRANT_FLAG_AT, (byte) 0));
         }
         if (this == IGNORES_CONDITIONS && kind == PUT_IF) {
             int name = 2 + bytes.get(bytes.position() + 1);
@@ -143,6 +145,21 @@ enum BankFlaw {
         @Override
         public void execute(Runnable task) {
             context.execute(task);
+        }
+
+        @Override
+        public void submitUntilOrdered(ByteBuffer payload) {
+            context.submitUntilOrdered(payload);
+        }
+
+        @Override
+        public long nanoTime() {
+            return context.nanoTime();
+        }
+
+        @Override
+        public long wallClockMillis() {
+            return context.wallClockMillis();
         }
 
         @Override

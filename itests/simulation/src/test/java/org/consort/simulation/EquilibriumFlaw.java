@@ -110,6 +110,21 @@ enum EquilibriumFlaw {
         }
 
         @Override
+        public void submitUntilOrdered(ByteBuffer payload) {
+            context.submitUntilOrdered(payload);
+        }
+
+        @Override
+        public long nanoTime() {
+            return context.nanoTime();
+        }
+
+        @Override
+        public long wallClockMillis() {
+            return context.wallClockMillis();
+        }
+
+        @Override
         public void callAfter(long delayNanos, long token) {
             context.callAfter(delayNanos, token);
         }

@@ -154,7 +154,10 @@ final class FeaturesChecker {
         Line line = at.line();
         isRewound |= at.index >= 0
                 && !line.views.computeIfAbsent(at.index, index -> at.view).equals(at.view);
-        if (at.index < 0 || isRewound) {
+        // Until a node is in the view, its API may show the state of its previous incarnation.
+        if (at.index < 0
+                || isRewound
+                || at.view.stream().noneMatch(member -> member.id().equals(at.self))) {
             return;
         }
         List<Deployment> history = api.history();
@@ -214,13 +217,13 @@ final class FeaturesChecker {
                                         && each.change.isDryRun() == first.dryRun())
                                 .isPresent(),
                 () -> "Outcome: no open request for " + first);
-        FeaturesDeployment deployment =
-                new FeaturesDeployment(this, first, before, request.map(each -> replay(before, each.change)));
+        FeaturesDeployment deployment = new FeaturesDeployment(
+                this, first, before, request.map(each -> replay(before, each.change, at.sender)));
         request.ifPresent(each -> each.deployment = Optional.of(deployment));
         return deployment;
     }
 
-    private FeatureSet replay(FeatureSet before, FeatureChange change) {
+    private FeatureSet replay(FeatureSet before, FeatureChange change, MemberId submitter) {
         Optional<FeatureDefinition> previous = before.get(change.name());
         require(
                 previous.isEmpty() == (change.action() == Action.INSTALL),
@@ -229,7 +232,9 @@ final class FeaturesChecker {
         previous.ifPresent(features::remove);
         String where =
                 change.where().or(() -> previous.map(FeatureDefinition::where)).orElse("");
-        change.archive().ifPresent(archive -> features.add(archive.definition().withWhere(where)));
+        change.archive()
+                .ifPresent(archive ->
+                        features.add(archive.definition().withWhere(where).withSubmitter(submitter.name())));
         return new FeatureSet(before.revision() + 1, features);
     }
 

@@ -49,6 +49,7 @@ public final class ConsortNode implements Node {
     private final Environment environment;
     private final Map<String, HostedGroup> groups = new TreeMap<>();
     private boolean closed;
+    private volatile Optional<Thread> shutdownHook = Optional.empty();
 
     private ConsortNode(NodeSettings settings, ModuleRegistry modules, Environment environment) {
         this.settings = settings;
@@ -319,6 +320,22 @@ public final class ConsortNode implements Node {
         close(HostedGroup::leave);
     }
 
+    /** Closes this node when the JVM shuts down, unless it is closed by then. */
+    void closeAtExit() {
+        Thread hook = new Thread(() -> close(HostedGroup::leaveAtExit), "consort-" + name() + "-shutdown");
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+            shutdownHook = Optional.of(hook);
+        } catch (IllegalStateException isShuttingDown) {
+            // Another hook has started this node, and has to close it.
+        }
+    }
+
+    /** How long {@link Group#leave} can take. */
+    public static long leaveLimitNanos(Group group) {
+        return group instanceof HostedGroup hosted ? hosted.leaveLimitNanos() + CLOSE_NANOS / 5 : CLOSE_NANOS;
+    }
+
     /** Closes this node without leaving its groups. The other members see a failure. */
     public void halt() {
         close(HostedGroup::halt);
@@ -328,13 +345,15 @@ public final class ConsortNode implements Node {
         List<CompletableFuture<Void>> leaving = new ArrayList<>();
         long limitNanos = CLOSE_NANOS;
         boolean isInCallback = false;
+        List<HostedGroup> joined;
         synchronized (groups) {
             closed = true;
-            for (HostedGroup group : groups.values()) {
-                isInCallback |= group.isInCallback();
-                leaving.add(end.apply(group));
-                limitNanos = Math.max(limitNanos, group.leaveLimitNanos() + CLOSE_NANOS / 5);
-            }
+            joined = List.copyOf(groups.values());
+        }
+        for (HostedGroup group : joined) {
+            isInCallback |= group.isInCallback();
+            leaving.add(end.apply(group));
+            limitNanos = Math.max(limitNanos, leaveLimitNanos(group));
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(leaving.toArray(new CompletableFuture<?>[0]));
         if (isInCallback) {
@@ -351,6 +370,11 @@ public final class ConsortNode implements Node {
         modules.close();
         if (environment instanceof JvmEnvironment own) {
             own.close();
+        }
+        try {
+            shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
+        } catch (IllegalStateException isShuttingDown) {
+            // The hook has started, and closing twice does no harm.
         }
     }
 }

@@ -1,6 +1,7 @@
 package org.consort.host;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final Consumer<HostedGroup> whenLeft;
 
     private final CompletableFuture<Void> left;
+    /** Like {@link #left}, but does not need the callback thread. */
+    private final CompletableFuture<Void> filesClosed = new CompletableFuture<>();
+
+    private final LeaveGrace grace;
 
     private final Map<String, Consumer<DirectMessage>> receivers = new ConcurrentHashMap<>();
     private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
@@ -98,6 +103,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         this.whenLeft = whenLeft;
         this.ejections = host.settings().rejoinBackoff();
         this.left = callbacks().future();
+        this.grace = new LeaveGrace(
+                name(),
+                host.environment(),
+                Duration.ofNanos(host.settings().timing().leaveGraceNanos()));
         this.seeds = host.asked().seeds();
         try {
             this.models = GroupModels.of(
@@ -229,7 +238,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         retained.discard();
         whenLeft.accept(this);
         // Another node with this name can open the files when the last one is written.
-        host.executors().storage().execute(host.disk()::close);
+        host.executors().storage().execute(() -> {
+            host.disk().close();
+            filesClosed.complete(null);
+        });
         host.executors()
                 .storage()
                 .execute(() -> callbacks().execute(() -> {
@@ -268,6 +280,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     /** How long leaving may take at most. */
     long leaveLimitNanos() {
+        return host.settings().timing().leaveGraceNanos() + stopLimitNanos();
+    }
+
+    private long stopLimitNanos() {
         long limit = host.settings().timing().leaveNanos();
         return limit + limit / 4;
     }
@@ -446,8 +462,25 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     @Override
+    public boolean isOperator(String member) {
+        return host.security().mayChange(member);
+    }
+
+    @Override
+    public Registration delayLeave(Consumer<Duration> onLeave) {
+        return grace.delay(onLeave);
+    }
+
+    @Override
     public CompletableFuture<Void> leave() {
-        return stop(LocalMember::leave);
+        var unused = grace.begin().thenCompose(over -> stop(LocalMember::leave));
+        return left.copy();
+    }
+
+    /** Leaves, but does not wait for callbacks: one of them may be the caller of {@link System#exit}. */
+    CompletableFuture<Void> leaveAtExit() {
+        var unused = leave();
+        return filesClosed;
     }
 
     /** See {@link ConsortNode#halt}. */
@@ -465,7 +498,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
             of.context().execute(() -> how.accept(of));
         }
         // The transport may have been removed together with the thread that would leave gracefully.
-        host.environment().after(leaveLimitNanos(), () -> abandon("left without a response from the group's thread"));
+        host.environment().after(stopLimitNanos(), () -> abandon("left without a response from the group's thread"));
         return left.copy();
     }
 }

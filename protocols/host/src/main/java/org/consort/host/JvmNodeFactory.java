@@ -32,7 +32,12 @@ public final class JvmNodeFactory implements NodeFactory {
         String configured = System.getProperty(DATA_PROPERTY);
         Path directory = configured != null ? Path.of(configured) : temporaryDirectory();
         Path data = directory.resolve(settings.name());
-        return ConsortNode.open(settings, modules, new JvmEnvironment(settings.name(), data, configured != null));
+        ConsortNode node =
+                ConsortNode.open(settings, modules, new JvmEnvironment(settings.name(), data, configured != null));
+        if (settings.shutdownHook()) {
+            node.closeAtExit();
+        }
+        return node;
     }
 
     /**

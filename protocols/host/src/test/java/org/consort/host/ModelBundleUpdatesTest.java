@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.spi.Utf8;
 import org.consort.spi.model.ModelFactory;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +75,19 @@ class ModelBundleUpdatesTest {
         assertEquals(self, cluster.group("b").self(), "it left the group");
         versions.forEach(old -> assertTrue(old.stopped && old != cluster.history("b")));
         assertEquals(0, cluster.group("a").view().number() - 3, "somebody left the view");
+    }
+
+    @Test
+    void an_entry_that_must_be_ordered_outlives_the_version_that_submits_it() {
+        cluster.startAll("a", "b", "c");
+        HistoryModel old = cluster.history("b");
+        assertTrue(take("b"));
+        old.context.submitUntilOrdered(ByteBuffer.wrap(Utf8.encode("release")));
+        cluster.network.run(500);
+        assertTrue(bring("b"));
+        cluster.network.run(500);
+
+        assertEquals(1, cluster.history("a").entries.size());
     }
 
     @Test

@@ -121,13 +121,13 @@ final class ControlApi implements Control {
 
     @Override
     public History history() {
-        return registry.serving().map(machine -> machine.chain().history()).orElse(NOTHING_YET);
+        return registry.visible().map(machine -> machine.chain().history()).orElse(NOTHING_YET);
     }
 
     @Override
     public Map<String, String> statistics() {
         HistoryHead head =
-                registry.serving().map(machine -> machine.chain().head()).orElse(NOTHING_YET.head());
+                registry.visible().map(machine -> machine.chain().head()).orElse(NOTHING_YET.head());
         ControlCounters counters = registry.counters();
         Map<String, String> all = new TreeMap<>();
         all.put("control.history.count", String.valueOf(head.count()));

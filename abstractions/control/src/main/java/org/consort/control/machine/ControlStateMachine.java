@@ -85,6 +85,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
 
     @Override
     protected ByteBuffer execute(Entry entry, ByteReader in) {
+        registry.reaches(this, entry);
         int kind = in.getByte();
         return switch (kind) {
             case INLINE -> inline(entry, in);
@@ -120,6 +121,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     @Override
     public void viewChanged(View view) {
         enter();
+        registry.reaches(this, view);
         members = view.members();
         for (PendingChange change : List.copyOf(pending.values())) {
             change.targets().stream()

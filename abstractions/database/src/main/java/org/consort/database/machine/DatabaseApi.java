@@ -107,7 +107,10 @@ final class DatabaseApi implements Database {
 
     /** @param kind of the entry */
     CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
-        ByteBuffer entry = RequestCodec.transaction(kind, transaction);
+        long clockMillis = registry.serving()
+                .map(machine -> machine.context().wallClockMillis())
+                .orElse(0L);
+        ByteBuffer entry = RequestCodec.transaction(kind, transaction, clockMillis);
         return limit.allows(store(), transaction.steps()) ? submit(entry, ResponseCodec::committed) : full();
     }
 
@@ -126,7 +129,35 @@ final class DatabaseApi implements Database {
         return ValueFuture.of(lock(request, LockHold.Purpose.USER));
     }
 
+    @Override
+    public CompletableFuture<LockHandle> acquirePermit(String table, Key key, int permits, Optional<Duration> timeout) {
+        if (permits < 1) {
+            throw new IllegalArgumentException("invalid number of permits " + permits + ": use at least 1");
+        }
+        LockRequest request = LockRequest.shared(table, key);
+        return ValueFuture.of(lock(timeout.map(request::timeout).orElse(request), LockHold.Purpose.PERMIT, permits));
+    }
+
+    @Override
+    public CompletableFuture<LockHandle> acquireTurn(LockRequest request) {
+        return ValueFuture.of(lock(request, LockHold.Purpose.TURN));
+    }
+
+    @Override
+    public Registration onRelease(LockHandle handle, Runnable listener) {
+        return registry.releaseListeners().add(handle, requireNonNull(listener, "listener"));
+    }
+
+    @Override
+    public long tokenBase() {
+        return state().locks().tokenBase();
+    }
+
     CompletableFuture<Outcome<LockHandle>> lock(LockRequest request, LockHold.Purpose purpose) {
+        return lock(request, purpose, 0);
+    }
+
+    private CompletableFuture<Outcome<LockHandle>> lock(LockRequest request, LockHold.Purpose purpose, int permits) {
         request.scopes().forEach(scope -> Names.check("table name", scope.table()));
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
@@ -136,7 +167,7 @@ final class DatabaseApi implements Database {
         long token = registry.callers().add(granted);
         var unused = at.get()
                 .context()
-                .submit(RequestCodec.lock(token, request, purpose), Delivery.ATOMIC)
+                .submit(RequestCodec.lock(token, request, purpose, permits), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     // If the request waits, the state machine has taken over the caller.
                     if (!Responses.isWaiting(outcome)) {

@@ -39,6 +39,8 @@ final class DatabaseModel implements Model {
                 revision,
                 "oldestRevision",
                 revision,
+                "tokenBase",
+                api.tokenBase(),
                 "statistics",
                 Map.copyOf(api.statistics()));
     }

@@ -21,6 +21,6 @@ record DatabaseState(RowStore store, LockTable locks, long epoch, boolean isEmpt
 
     /** A copy without rows, which still has the tables and their sizes. */
     DatabaseState emptied() {
-        return new DatabaseState(store.emptied(), new LockTable(), epoch, true);
+        return new DatabaseState(store.emptied(), new LockTable(locks.tokenBase(), locks.line()), epoch, true);
     }
 }

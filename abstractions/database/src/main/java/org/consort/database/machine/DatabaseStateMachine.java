@@ -32,7 +32,8 @@ import org.consort.spi.model.StateMachineContext;
  *
  * <p>Time is counted in ticks, and each tick is a log entry. As long as anything has a deadline, the oldest member submits
  * a tick 100 ms after it has submitted the last one, but not before it has applied that one. So the log's time is never faster
- * than that member's clock, it stops while nobody can write, and ordering does not slow it down.
+ * than that member's clock, it stops while nobody can write, and ordering does not slow it down. {@link ExpiringRows} makes up
+ * for such stops.
  */
 final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
@@ -40,6 +41,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LocalRegistry registry;
+    private final OutageMeter outages;
     private volatile DatabaseState state = DatabaseState.empty();
     private long epoch;
     private long line;
@@ -54,6 +56,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     DatabaseStateMachine(StateMachineContext context, LocalRegistry registry) {
         super(context, registry.counters());
         this.registry = registry;
+        this.outages = new OutageMeter(context, self());
     }
 
     /** The current state. Any thread, but only the group's thread may use its locks. */
@@ -80,8 +83,18 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     @Override
     protected ByteBuffer execute(Entry entry, ByteReader in) {
+        if (registry.reaches(this, entry)) {
+            serve();
+        }
         epoch = entry.epoch();
         state.store().history().release(registry.watchers().readUpTo());
+        long ticks = state.store().ticks();
+        ByteBuffer response = dispatch(entry, in);
+        outages.applied(entry, state.store().ticks() != ticks, state.store().expiring());
+        return response;
+    }
+
+    private ByteBuffer dispatch(Entry entry, ByteReader in) {
         int kind = in.getByte();
         return switch (kind) {
             case RequestCodec.PUT_ONE -> put(entry, in, false);
@@ -96,6 +109,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             case RequestCodec.UNLOCK -> unlock(entry, in);
             case RequestCodec.RENEW -> renew(entry, in);
             case RequestCodec.TICK -> tick(entry, in);
+            case RequestCodec.OUTAGE -> outage(entry, in);
             case RequestCodec.COMPACT -> compact(in);
             case RequestCodec.ABANDON -> abandon(entry, in);
             case RequestCodec.GRANT_LEASE -> grantLease(entry, in);
@@ -118,7 +132,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         }
         state.locks().checkWrite(table, key, Optional.empty());
         table.checkQuota(RowStore.bytes(key, value) - (row == null ? 0 : row.bytes()));
-        state.store().put(table, versions, key, new RowStore.Draft(value, 0, Lease.NONE, entry.index()));
+        state.store().put(table, versions, key, new RowStore.Draft(value, entry.index(), entry.sender()));
         return published(entry);
     }
 
@@ -141,13 +155,16 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer transaction(Entry entry, ByteReader in, boolean yields) {
+        long clockMillis = in.getLong();
         Optional<LockHold> lock = Optional.empty();
         boolean unlocks = false;
         if (in.getFlag()) {
             lock = Optional.of(state.locks().held(Fields.grant(in), entry.sender()));
             unlocks = in.getFlag();
         }
-        TransactionExecutor.Results results = new TransactionExecutor(state, lock, entry.index()).run(in, yields);
+        TransactionExecutor.Results results = new TransactionExecutor(state, lock, entry).run(in, yields);
+        state.store().expiring().advanceClock(clockMillis);
+
         registry.watchers().wake(this);
         if (unlocks) {
             release(List.of(lock.orElseThrow()), receipt(entry));
@@ -168,9 +185,14 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         if (directory.lookUp(name) != null) {
             throw new DeclinedException(DatabaseError.TABLE_EXISTS, "table '" + text + "' already exists");
         }
-        if (directory.tables().size() >= Limits.TABLES) {
+        boolean isReserved = Limits.isReserved(text);
+        int limit = isReserved ? Limits.RESERVED_TABLES : Limits.TABLES;
+        if (directory.tables().stream()
+                        .filter(table -> table.isReserved == isReserved)
+                        .count()
+                >= limit) {
             throw new DeclinedException(
-                    DatabaseError.LIMIT, "the limit of " + Limits.TABLES + " tables is reached: drop one first");
+                    DatabaseError.LIMIT, "the limit of " + limit + " tables is reached: drop one first");
         }
         state.store().create(new Table(text, entry.index(), quota));
         return NOTHING;
@@ -187,15 +209,14 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private ByteBuffer drop(Entry entry, ByteReader in) {
         Table table = state.store().directory().find(Names.readBytes(in));
         in.atEnd();
-        if (!table.scopes.isEmpty()) {
+        List<LockHold> turns = state.locks().all().stream()
+                .filter(hold -> hold.scopes().stream().anyMatch(scope -> scope.table() == table))
+                .toList();
+        if (turns.stream().anyMatch(hold -> hold.purpose != LockHold.Purpose.TURN)) {
             throw new DeclinedException(
                     DatabaseError.LOCKED,
                     "table '" + table.name + "' has locks that are held or requested: release them first");
         }
-        // What is left are transactions that wait for their turn.
-        List<LockHold> turns = state.locks().all().stream()
-                .filter(hold -> hold.scopes().stream().anyMatch(scope -> scope.table() == table))
-                .toList();
         turns.forEach(turn -> tell(
                 turn, new Outcome.Rejected<>(DatabaseError.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
         release(turns, receipt(entry));
@@ -210,7 +231,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         long millis = in.getLong(1, Limits.MILLIS);
         in.atEnd();
         if (id == Lease.NONE) {
-            id = entry.index();
+            id = state.locks().tokenBase() + entry.index();
             while (table.leases.containsKey(id)) {
                 id++;
             }
@@ -246,16 +267,21 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
                 : entry.index();
         LockHold hold = new LockHold(entry.index(), owner, entry.sender());
         hold.purpose = LockHold.Purpose.of(in.getByte());
+        hold.permits = in.getInt();
         hold.lease = lease == 0 ? 0 : Limits.ticks(lease);
         hold.deadline = timeout > 0 ? state.store().ticks() + Limits.ticks(timeout) : 0;
         for (int left = in.getInt(1, LockRequest.MAX_SCOPES); left > 0; left--) {
             hold.scopes().add(scope(hold, in));
         }
         in.atEnd();
+        in.check(
+                hold.purpose != LockHold.Purpose.PERMIT
+                        || hold.permits > 0 && hold.scopes().size() == 1 && hold.isFirstOfOwner(),
+                "an invalid request for a permit");
         state.locks().request(hold, receipt(entry), timeout != 0, state.store().ticks());
         arm();
         if (hold.isHeld()) {
-            return NOTHING;
+            return entry.isLocal() ? Responses.number(state.locks().tokenBase()) : NOTHING;
         }
         if (entry.isLocal()) {
             hold.caller = registry.callers().take(token);
@@ -300,16 +326,31 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private ByteBuffer tick(Entry entry, ByteReader in) {
         long number = in.getLong();
+        long clockMillis = in.getLong();
         in.atEnd();
         // Two members may have submitted the same tick, each when it was the oldest.
         if (number == state.store().ticks() + 1) {
+            state.store().expiring().ticked();
             state.store().tick(entry.index());
+            state.store().expiring().advanceClock(clockMillis);
             registry.watchers().wake(this);
             List<LockHold> over = state.locks().over(state.store().ticks());
             over.stream().filter(hold -> !hold.isHeld()).forEach(hold -> tell(hold, timedOut(hold)));
             release(over, receipt(entry));
             arm();
         }
+        return NOTHING;
+    }
+
+    private ByteBuffer outage(Entry entry, ByteReader in) {
+        long index = in.getLong(1, entry.index());
+        long millis = in.getLong(0, Limits.MILLIS);
+        long clockMillis = in.getLong();
+        in.atEnd();
+
+        state.store().expiring().reported(entry.sender(), index, millis, clockMillis);
+        state.store().expire(entry.index());
+        registry.watchers().wake(this);
         return NOTHING;
     }
 
@@ -332,8 +373,13 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             return;
         }
         LockTable.Passed passed = state.locks().release(gone, at, state.store().ticks());
+        // Before the grants, so that a holder at this member learns of its loss first.
+        gone.forEach(hold -> registry.releaseListeners().check(this, hold.lock()));
         for (LockHold hold : passed.granted()) {
-            tell(hold, new Outcome.Done<>(at, new LockHandle(hold.lock(), at)));
+            tell(
+                    hold,
+                    new Outcome.Done<>(
+                            at, new LockHandle(hold.lock(), hold.token().orElseThrow())));
         }
         for (LockHold hold : passed.victims()) {
             tell(hold, new Outcome.Rejected<>(DatabaseError.DEADLOCK, hold + " would deadlock with other locks"));
@@ -351,14 +397,20 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     public void viewChanged(View view) {
         line = view.line();
         enter();
-        registry.watchers().follow(line);
-        if (!registry.hasServed() && view.contains(self())) {
+        state.locks().followLine(view);
+        if (registry.reaches(this, view)) {
             serve();
+        } else if (registry.isVisible(this)) {
+            registry.watchers().follow(line);
         }
         isOldest = view.oldest().id().equals(self());
         armed = -1;
         overdue = -1;
         release(state.locks().of(member -> !view.contains(member)), new Receipt(epoch, view.index()));
+        if (state.store().requeueAbandoned(view)) {
+            registry.watchers().wake(this);
+        }
+        outages.viewChanged(view, state.store().expiring());
         arm();
     }
 
@@ -381,9 +433,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     @Override
     public void alarm(long token) {
         enter();
-        if (token == OrphanedLocks.TIMER) {
-            registry.orphans().again();
-        } else if (token == state.store().ticks() + 1) {
+        if (token == state.store().ticks() + 1) {
             overdue = token;
         } else if (token == state.store().ticks()) {
             submitTick(token + 1);
@@ -401,7 +451,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             context().callAfter(TICK_NANOS, number);
         }
         // The outcome doesn't matter: the timer submits the tick again until it is in the log.
-        var unused = context().submit(RequestCodec.tick(number), Delivery.ATOMIC);
+        var unused = context().submit(RequestCodec.tick(number, context().wallClockMillis()), Delivery.ATOMIC);
     }
 
     @Override
@@ -451,7 +501,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             armed = -1;
             overdue = -1;
         });
-        if (registry.hasServed()) {
+        if (registry.isVisible(this)) {
             serve();
         }
     }
@@ -460,5 +510,6 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         registry.serve(this);
         registry.watchers().begin(this, line);
         registry.orphans().begin(state.locks().all(), self());
+        registry.releaseListeners().checkAll(this);
     }
 }

@@ -19,14 +19,23 @@ record HeapLimit(long bytes) {
     /** Whether a row may be written, according to the state of this node. One that takes no more memory than before always may. */
     boolean allows(RowStore store, String table, Key key, int valueBytes) {
         return store.heapBytes() + key.length() + valueBytes + Limits.ROW_HEAP_BYTES <= bytes
-                || allows(store, new Growth(store, new HashSet<>()).of(table, key, valueBytes));
+                || allows(store, new Growth(store, new HashSet<>()).of(table, key, valueBytes), table);
     }
 
     /** The same for a transaction. Rows of deleted ranges count as if they stayed. */
     boolean allows(RowStore store, List<TransactionStep> steps) {
         // A transaction has no more than this.
         return store.heapBytes() + 2 * Transaction.MAX_BYTES <= bytes
-                || allows(store, new Growth(store, new HashSet<>()).of(steps));
+                || allows(store, new Growth(store, new HashSet<>()).of(steps), onlyTable(steps));
+    }
+
+    /** The table that all steps use; an empty name if there are several. */
+    private static String onlyTable(List<TransactionStep> steps) {
+        List<String> tables = steps.stream()
+                .map(step -> step instanceof TransactionStep.OnTable on ? on.table() : "")
+                .distinct()
+                .toList();
+        return tables.size() == 1 ? tables.get(0) : "";
     }
 
     String refusal(RowStore store) {
@@ -35,8 +44,11 @@ record HeapLimit(long bytes) {
                 + " MiB: delete rows, or give all members more memory";
     }
 
-    private boolean allows(RowStore store, long growth) {
-        return growth <= 0 || store.heapBytes() + growth <= bytes;
+    private boolean allows(RowStore store, long growth, String name) {
+        Table table = store.directory().get(name);
+        return growth <= 0
+                || store.heapBytes() + growth <= bytes
+                || Limits.isReserved(name) && (table == null ? 0 : table.heapBytes()) + growth <= Limits.RESERVED_BYTES;
     }
 
     /**
@@ -68,6 +80,12 @@ record HeapLimit(long bytes) {
                 long most = Math.max(of(branch.then()), otherwise.of(branch.otherwise()));
                 replaced.addAll(otherwise.replaced);
                 return most;
+            }
+            if (step instanceof TransactionStep.Enqueue enqueue) {
+                return (long) enqueue.prefix().length()
+                        + Transaction.SEQUENCE_BYTES
+                        + enqueue.value().remaining()
+                        + Limits.ROW_HEAP_BYTES;
             }
             if (step instanceof TransactionStep.Add add) {
                 return of(add.table(), add.key(), Long.BYTES);

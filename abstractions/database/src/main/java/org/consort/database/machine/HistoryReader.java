@@ -95,6 +95,13 @@ final class HistoryReader {
 
     /** Passes a write on. Returns false if it touches no watch. */
     private boolean report(RowVersion commit, WriteHistory history) {
+        if (commit.kind == RowVersion.DROPPED) {
+            String table = commit.versions.table.name;
+            watchers.find(new Place(table, new byte[0]), Place.after(table))
+                    .forEach(watcher -> watcher.dropped(commit.revision));
+            position.set(commit.revision);
+            return true;
+        }
         Set<Watcher> touched = new LinkedHashSet<>();
         NavigableMap<Place, RowEvent> events = new TreeMap<>(ORDER);
         for (RowVersion version = commit; version != null; version = version.sibling) {
@@ -115,7 +122,8 @@ final class HistoryReader {
 
     private static RowEvent event(RowVersion version) {
         Key key = Key.of(version.versions.key);
-        return new RowEvent(key, KINDS[version.kind], row(version), row(version.previous));
+        return new RowEvent(
+                key, version.isRow() ? RowEvent.Kind.PUT : KINDS[version.kind], row(version), row(version.previous));
     }
 
     private static Optional<Row> row(@Nullable RowVersion version) {

@@ -15,6 +15,9 @@ final class Limits {
     /** Maximum number of scopes of all these locks together. */
     static final int SCOPES = 1 << 17;
 
+    /** A scope counts once more for this many bytes of its bounds. */
+    static final int SCOPE_BYTES = 128;
+
     /** Maximum number of leases. */
     static final int LEASES = 1 << 18;
 
@@ -40,7 +43,13 @@ final class Limits {
     static final int VALUE_BYTES = Transaction.MAX_VALUE_BYTES;
 
     /** Memory that a row takes besides its key and its value. */
-    static final int ROW_HEAP_BYTES = 164;
+    static final int ROW_HEAP_BYTES = 172;
+
+    /** Maximum number of reserved tables, in addition to {@link #TABLES}. */
+    static final int RESERVED_TABLES = 16;
+
+    /** Memory that each reserved table may take even if the database is full. */
+    static final long RESERVED_BYTES = 1 << 20;
 
     private Limits() {}
 
@@ -50,5 +59,13 @@ final class Limits {
     /** The number of ticks that take at least this long. */
     static long ticks(long millis) {
         return (millis + TICK_MILLIS - 1) / TICK_MILLIS + INSTANT_TICKS;
+    }
+
+    /**
+     * Whether a table belongs to the distributed objects. An application that has filled the database may need a leader or a lock to clean up. So
+     * each such table has its own place, {@link #RESERVED_BYTES} and {@link #LOCKS}, which other tables can't use up.
+     */
+    static boolean isReserved(String table) {
+        return table.startsWith("objects.");
     }
 }

@@ -12,6 +12,7 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
     private final PendingCallers<CompletableFuture<Outcome<LockHandle>>> callers = new PendingCallers<>();
     private final Watchers watchers = new Watchers(this);
     private final OrphanedLocks orphans = new OrphanedLocks(this);
+    private final ReleaseListeners releaseListeners = new ReleaseListeners(this);
 
     LocalRegistry() {
         super(new DatabaseCounters());
@@ -35,6 +36,10 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
 
     Watchers watchers() {
         return watchers;
+    }
+
+    ReleaseListeners releaseListeners() {
+        return releaseListeners;
     }
 
     OrphanedLocks orphans() {

@@ -20,7 +20,13 @@ final class LockHold implements Comparable<LockHold> {
         /** The body of a transaction. It is released when the body has run. */
         BODY,
         /** The same, but plain writes continue: transactions that have disturbed each other wait for their turn. */
-        TURN;
+        TURN,
+        /** A user, who has a permit of a semaphore. See {@link Semaphores}. */
+        PERMIT;
+
+        boolean blocksWrites() {
+            return this == USER || this == BODY;
+        }
 
         static Purpose of(int number) {
             if (number >= values().length) {
@@ -43,6 +49,8 @@ final class LockHold implements Comparable<LockHold> {
     long deadline;
 
     Purpose purpose = Purpose.USER;
+    /** For a permit: it is granted when fewer than this many are held. */
+    int permits;
 
     /** The caller that waits for it at this member. */
     Optional<CompletableFuture<Outcome<LockHandle>>> caller = Optional.empty();
@@ -72,6 +80,24 @@ final class LockHold implements Comparable<LockHold> {
 
     List<LockScope> scopes() {
         return scopes;
+    }
+
+    /** The scopes that conflict by their mode. That of a permit only names its semaphore. */
+    List<LockScope> lockedScopes() {
+        return purpose == Purpose.PERMIT ? List.of() : scopes;
+    }
+
+    /** What it counts against {@link Limits#SCOPES}. Long keys count more, so that locks can't fill the heap. */
+    int weight() {
+        return scopes.stream()
+                .mapToInt(scope -> 1
+                        + (scope.from().length + scope.to().map(to -> to.length).orElse(0)) / Limits.SCOPE_BYTES)
+                .sum();
+    }
+
+    /** Whether it counts against the reserve of its table, and not against the common limit. */
+    boolean isReserved() {
+        return scopes.size() == 1 && scopes.get(0).table().isReserved;
     }
 
     Optional<Receipt> token() {

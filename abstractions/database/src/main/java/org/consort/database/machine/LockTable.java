@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.Receipt;
+import org.consort.View;
 import org.consort.database.DatabaseError;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
@@ -36,7 +37,13 @@ final class LockTable {
     /** How many of those that block a request are named. */
     static final int TOLD = 16;
 
-    private final NavigableMap<Long, LockHold> holds = new TreeMap<>();
+    /** Leaves room for 4 million entries a second. Tokens fit into the 53 bits of a JSON number until 2039. */
+    private static final int TOKENS_PER_MILLI = 1 << 12;
+    /** How far the base jumps if a new line's clock is behind it. */
+    private static final long BASE_MARGIN = 3_600_000L * TOKENS_PER_MILLI;
+
+    private final NavigableMap<Long, LockHold> holds = new ConcurrentSkipListMap<>();
+    private final Semaphores semaphores = new Semaphores();
     private final TreeSet<LockHold> deadlines = new TreeSet<>(
             Comparator.<LockHold>comparingLong(hold -> hold.deadline).thenComparing(hold -> hold));
     /** Looked up by owner, never iterated: its order is arbitrary. */
@@ -45,9 +52,54 @@ final class LockTable {
     /** The number of waiting requests that are not the first of their owner. Only these can be granted out of order. */
     private int furtherWaiting;
 
+    /** These two do not count what is reserved. */
+    private int locks;
+
     private int scopes;
+    private volatile long tokenBase;
+    /** The line of the last view; 0 before the first. */
+    private long line;
     /** For users; null if it has changed since it was asked for. */
     private @Nullable List<LockInfo> info;
+
+    LockTable() {
+        this(0, 0);
+    }
+
+    LockTable(long tokenBase, long line) {
+        this.tokenBase = tokenBase;
+        this.line = line;
+    }
+
+    /** See {@link org.consort.database.Database#tokenBase}. Any thread. */
+    long tokenBase() {
+        return tokenBase;
+    }
+
+    long line() {
+        return line;
+    }
+
+    /** A new line may use log indexes that an earlier one has used. The two sides of a partition have no order, and their lines have no time. */
+    void followLine(View view) {
+        long base = View.startMillis(view.line()) * TOKENS_PER_MILLI;
+        boolean isSide = view.policy() == View.Policy.LAST_SURVIVOR && View.forces(view.line()) == View.forces(line);
+        if (line == 0) {
+            tokenBase = base;
+        } else if (view.line() != line && !isSide) {
+            tokenBase = base > tokenBase ? base : tokenBase + BASE_MARGIN;
+        }
+        line = view.line();
+    }
+
+    static Receipt token(long base, Receipt grantedAt) {
+        return new Receipt(base + grantedAt.epoch(), base + grantedAt.index());
+    }
+
+    /** Whether a lock that was granted is still held. Any thread. */
+    boolean isHeld(LockHandle grant) {
+        return find(grant.lock()).flatMap(LockHold::token).equals(Optional.of(grant.token()));
+    }
 
     /** All of them, the oldest request first. */
     Collection<LockHold> all() {
@@ -95,11 +147,12 @@ final class LockTable {
      * @throws DeclinedException if it is refused; then nothing has changed
      */
     void request(LockHold hold, Receipt at, boolean waits, long ticks) {
-        if (holds.size() >= Limits.LOCKS || scopes + hold.scopes().size() > Limits.SCOPES) {
+        int count = hold.isReserved() ? hold.scopes().get(0).table().reservedLocks : locks;
+        if (count >= Limits.LOCKS || !hold.isReserved() && scopes + hold.weight() > Limits.SCOPES) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
-                    "the group already has " + holds.size()
-                            + " held or requested locks: try again later, or lock ranges");
+                    "the group already has " + count
+                            + " held or requested locks: try again later, or lock ranges or shorter keys");
         }
         boolean isBlocked = isBlocked(hold);
         if (isBlocked && !waits) {
@@ -150,11 +203,34 @@ final class LockTable {
             waiting.computeIfAbsent(hold.owner(), owner -> new TreeSet<>()).add(hold);
             furtherWaiting += hold.isFirstOfOwner() ? 0 : 1;
         }
-        scopes += hold.scopes().size();
-        hold.scopes().forEach(scope -> scope.others().add(scope));
+        count(hold, 1);
+        index(hold);
         if (hold.deadline > 0) {
             deadlines.add(hold);
         }
+    }
+
+    private void count(LockHold hold, int change) {
+        if (hold.isReserved()) {
+            hold.scopes().get(0).table().reservedLocks += change;
+        } else {
+            locks += change;
+            scopes += change * hold.weight();
+        }
+    }
+
+    private void index(LockHold hold) {
+        if (hold.purpose == LockHold.Purpose.PERMIT) {
+            semaphores.add(hold);
+        }
+        hold.lockedScopes().forEach(scope -> scope.others().add(scope));
+    }
+
+    private void unindex(LockHold hold) {
+        if (hold.purpose == LockHold.Purpose.PERMIT) {
+            semaphores.remove(hold);
+        }
+        hold.lockedScopes().forEach(scope -> scope.others().remove(scope));
     }
 
     /** Sets the lease of a lock to this many ticks from now. */
@@ -188,10 +264,15 @@ final class LockTable {
             info = null;
             waitsNoMore(hold);
             deadlines.remove(hold);
-            scopes -= hold.scopes().size();
-            hold.scopes().forEach(scope -> scope.others().remove(scope));
+            count(hold, -1);
+            unindex(hold);
         }
         grantUnblocked(waitingFor(gone), at, ticks, passed.granted());
+        for (LockHold hold : gone) {
+            if (hold.purpose == LockHold.Purpose.PERMIT) {
+                grantPermits(hold, at, ticks, passed.granted());
+            }
+        }
         // The owner may have to wait now for requests that it was granted before.
         TreeSet<LockHold> left = waitingOf(owners);
         for (LockHold hold : left) {
@@ -199,6 +280,13 @@ final class LockTable {
                 passed.victims().add(hold);
                 release(List.of(hold), at, ticks, passed);
             }
+        }
+    }
+
+    private void grantPermits(LockHold gone, Receipt at, long ticks, List<LockHold> granted) {
+        for (Optional<LockHold> next = semaphores.next(gone); next.isPresent(); next = semaphores.next(gone)) {
+            grant(next.get(), at, ticks);
+            granted.add(next.get());
         }
     }
 
@@ -238,7 +326,7 @@ final class LockTable {
         // Thousands may have waited for the same row.
         Set<ScopeKind> seen = new HashSet<>();
         for (LockHold hold : gone) {
-            for (LockScope scope : hold.scopes()) {
+            for (LockScope scope : hold.lockedScopes()) {
                 if (seen.add(new ScopeKind(scope))) {
                     addCandidates(scope, candidates, owners);
                 }
@@ -317,6 +405,9 @@ final class LockTable {
 
     /** What blocks a request: at most so many, oldest first. */
     List<LockHold> blockers(LockHold hold, int most) {
+        if (hold.purpose == LockHold.Purpose.PERMIT) {
+            return semaphores.blockers(hold).stream().limit(most).toList();
+        }
         TreeSet<LockHold> found = new TreeSet<>();
         for (LockScope scope : hold.scopes()) {
             anyAhead(scope, other -> {
@@ -330,6 +421,9 @@ final class LockTable {
     }
 
     private boolean isBlocked(LockHold hold) {
+        if (hold.purpose == LockHold.Purpose.PERMIT) {
+            return !semaphores.blockers(hold).isEmpty();
+        }
         return hold.scopes().stream().anyMatch(scope -> anyAhead(scope, other -> blocks(other, scope)));
     }
 
@@ -408,16 +502,16 @@ final class LockTable {
         info = null;
         waitsNoMore(hold);
         deadlines.remove(hold);
-        hold.scopes().forEach(scope -> scope.others().remove(scope));
+        unindex(hold);
         markGranted(hold, at, ticks);
-        hold.scopes().forEach(scope -> scope.others().add(scope));
+        index(hold);
         if (hold.deadline > 0) {
             deadlines.add(hold);
         }
     }
 
-    private static void markGranted(LockHold hold, Receipt at, long ticks) {
-        hold.granted(at);
+    private void markGranted(LockHold hold, Receipt at, long ticks) {
+        hold.granted(token(tokenBase, at));
         hold.deadline = hold.lease > 0 ? ticks + hold.lease : 0;
     }
 }

@@ -36,6 +36,7 @@ final class RequestCodec {
     static final int GRANT_LEASE = 15;
     static final int RENEW_LEASE = 16;
     static final int REVOKE_LEASE = 17;
+    static final int OUTAGE = 18;
 
     /** Kinds of steps. */
     static final int IF_REVISION = 1;
@@ -51,6 +52,10 @@ final class RequestCodec {
     static final int UPDATE = 10;
     static final int SCAN = 11;
     static final int BRANCH = 12;
+    static final int IF_NO_TURN = 13;
+    static final int ENQUEUE = 14;
+    static final int CLAIM = 15;
+    static final int REQUEUE = 16;
 
     private RequestCodec() {}
 
@@ -119,8 +124,22 @@ final class RequestCodec {
         return table(new ByteWriter(80), kind, table).putLong(id).buffer();
     }
 
-    static ByteBuffer tick(long number) {
-        return new ByteWriter(16).putByte(TICK).putLong(number).buffer();
+    static ByteBuffer tick(long number, long clockMillis) {
+        return new ByteWriter(24)
+                .putByte(TICK)
+                .putLong(number)
+                .putLong(clockMillis)
+                .buffer();
+    }
+
+    /** Reports that the log stood still for so long before this index. */
+    static ByteBuffer outage(long index, long millis, long clockMillis) {
+        return new ByteWriter(32)
+                .putByte(OUTAGE)
+                .putLong(index)
+                .putLong(millis)
+                .putLong(clockMillis)
+                .buffer();
     }
 
     static ByteBuffer abandon(long lock) {
@@ -131,16 +150,16 @@ final class RequestCodec {
      * A request for locks.
      *
      * @param token identifies the caller at the member that sends the request
-     * @param purpose of the lock
+     * @param permits of the semaphore, if the purpose is a permit
      */
-    static ByteBuffer lock(long token, LockRequest request, LockHold.Purpose purpose) {
+    static ByteBuffer lock(long token, LockRequest request, LockHold.Purpose purpose, int permits) {
         ByteWriter out =
                 new ByteWriter(64 + 64 * request.scopes().size()).putByte(LOCK).putLong(token);
         out.putLong(request.lease().map(Duration::toMillis).orElse(0L));
         out.putLong(request.timeout().map(Duration::toMillis).orElse(-1L));
         out.putFlag(request.heldLock().isPresent());
         request.heldLock().ifPresent(grant -> Fields.putGrant(out, grant));
-        out.putByte(purpose.ordinal());
+        out.putByte(purpose.ordinal()).putInt(permits);
         out.putInt(request.scopes().size());
         request.scopes()
                 .forEach(scope -> Fields.putRange(Names.write(out, scope.table()), scope.range())
@@ -148,8 +167,9 @@ final class RequestCodec {
         return out.buffer();
     }
 
-    static ByteBuffer transaction(int kind, Transaction transaction) {
+    static ByteBuffer transaction(int kind, Transaction transaction, long clockMillis) {
         ByteWriter out = new ByteWriter(64 + 64 * transaction.steps().size()).putByte(kind);
+        out.putLong(clockMillis);
         out.putFlag(transaction.lock().isPresent());
         transaction.lock().ifPresent(grant -> Fields.putGrant(out, grant).putFlag(transaction.unlocks()));
         return steps(out, transaction.steps()).buffer();
@@ -221,6 +241,14 @@ final class RequestCodec {
                     .putLong(s.revision());
         } else if (step instanceof TransactionStep.Branch s) {
             branch(out, s);
+        } else if (step instanceof TransactionStep.IfNoTurn s) {
+            row(out, IF_NO_TURN, s.table(), s.key());
+        } else if (step instanceof TransactionStep.Enqueue s) {
+            row(out, ENQUEUE, s.table(), s.prefix()).putBytes(s.value());
+        } else if (step instanceof TransactionStep.Claim s) {
+            row(out, CLAIM, s.table(), s.prefix());
+        } else if (step instanceof TransactionStep.Requeue s) {
+            row(out, REQUEUE, s.table(), s.key());
         }
     }
 }

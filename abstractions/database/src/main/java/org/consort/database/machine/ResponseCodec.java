@@ -48,6 +48,8 @@ final class ResponseCodec {
     private static void putRow(ByteWriter out, RowVersion row) {
         Fields.putKey(out, row.versions.key).putBytes(row.value);
         out.putLong(row.revision).putLong(row.created).putLong(row.number).putLong(row.lease);
+        out.putFlag(row.writer != null);
+        Optional.ofNullable(row.writer).ifPresent(out::putId);
     }
 
     /** The outcome of a request whose response is a number. */
@@ -67,7 +69,10 @@ final class ResponseCodec {
 
     /** The outcome of a request for locks that were granted at once. */
     static Outcome<LockHandle> granted(Outcome<ByteBuffer> outcome) {
-        return Responses.outcome(outcome, ERRORS, (receipt, in) -> new LockHandle(receipt.index(), receipt));
+        return Responses.outcome(
+                outcome,
+                ERRORS,
+                (receipt, in) -> new LockHandle(receipt.index(), LockTable.token(in.getLong(), receipt)));
     }
 
     private static CommitResult readResults(long revision, ByteReader in) {
@@ -92,6 +97,13 @@ final class ResponseCodec {
     private static Row readRow(ByteReader in) {
         Key key = Key.of(Fields.key(in, 1));
         ByteBuffer value = ByteBuffer.wrap(in.getBytes(Limits.VALUE_BYTES));
-        return new Row(key, value, in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        return new Row(
+                key,
+                value,
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getFlag() ? Optional.of(in.getId()) : Optional.empty());
     }
 }

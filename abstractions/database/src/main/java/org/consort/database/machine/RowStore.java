@@ -1,11 +1,15 @@
 package org.consort.database.machine;
 
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import org.consort.MemberId;
+import org.consort.View;
 import org.consort.database.TableInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -16,16 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowStore {
 
-    private static final Comparator<RowVersion> BY_ROW = Comparator.<RowVersion>comparingLong(
-                    v -> v.versions.table.created)
-            .thenComparing(v -> v.versions.key, Arrays::compareUnsigned);
-    private static final Comparator<RowVersion> BY_EXPIRY =
-            Comparator.<RowVersion>comparingLong(v -> v.expires).thenComparing(BY_ROW);
-
     private final TableDirectory directory = new TableDirectory();
     private final RowCache cache = new RowCache();
     private final WriteHistory history;
-    private final TreeSet<RowVersion> expiring = new TreeSet<>(BY_EXPIRY);
+    private final ExpiringRows expiring = new ExpiringRows();
+    private final TreeSet<RowVersion> claimed = new TreeSet<>(RowVersion.BY_ROW);
+    /** By the revision of the drop. */
+    private final NavigableMap<Long, Table> dropped = new TreeMap<>();
+
     private final Leases leases = new Leases();
     private volatile long revision;
     private long heapBytes;
@@ -53,6 +55,15 @@ final class RowStore {
 
     WriteHistory history() {
         return history;
+    }
+
+    ExpiringRows expiring() {
+        return expiring;
+    }
+
+    /** The tables that were dropped after a revision that is still in the history. */
+    Collection<Table> droppedAfter(long since) {
+        return dropped.tailMap(since, false).values();
     }
 
     Leases leases() {
@@ -117,19 +128,21 @@ final class RowStore {
             last = null;
             history.add(commit);
             revision = at;
+            if (!dropped.isEmpty()) {
+                dropped.headMap(history.floor(), true).clear();
+            }
         }
     }
 
     /** Advances the log's time by one tick, and deletes rows that expire. */
     void tick(long at) {
         ticks++;
-        List<RowVersion> over = new ArrayList<>();
-        for (RowVersion version : expiring) {
-            if (version.expires > ticks || over.size() == Limits.EXPIRED) {
-                break;
-            }
-            over.add(version);
-        }
+        expire(at);
+    }
+
+    /** Deletes the rows and leases whose time has passed. */
+    void expire(long at) {
+        List<RowVersion> over = new ArrayList<>(expiring.expired(ticks));
         List<Lease> ended = new ArrayList<>();
         for (Lease lease : leases.all()) {
             if (lease.deadline > ticks || over.size() + ended.size() >= Limits.EXPIRED) {
@@ -139,22 +152,44 @@ final class RowStore {
             lease.rows.forEach(versions -> over.add(Objects.requireNonNull(versions.head)));
         }
         // In the order of a snapshot, so that watches get the same events at every member.
-        over.sort(BY_ROW);
+        over.sort(RowVersion.BY_ROW);
         over.forEach(version -> append(RowVersion.tombstone(version.versions, RowVersion.EXPIRED, at)));
         ended.forEach(leases::remove);
         publish(at);
     }
 
-    /** Drops a table and the whole history, which would otherwise refer to rows that are gone. */
+    /** Frees the rows that former members have claimed. Returns whether there were any. */
+    boolean requeueAbandoned(View view) {
+        List<RowVersion> abandoned = claimed.stream()
+                .filter(row -> !view.contains(Objects.requireNonNull(row.writer)))
+                .toList();
+        for (RowVersion row : abandoned) {
+            append(RowVersion.put(
+                    row.versions, new Draft(RowVersion.QUEUED, row.value, 0, Lease.NONE, view.index(), row.writer)));
+        }
+        publish(view.index());
+        return !abandoned.isEmpty();
+    }
+
+    /** Drops a table. Its last writes stay in the history, like those of deleted rows. */
     void drop(Table table, long at) {
         directory.remove(table);
+        byte[] anyKey = {0};
+        RowVersions marker = table.versions(anyKey);
+        append(RowVersion.tombstone(marker == null ? table.make(anyKey) : marker, RowVersion.DROPPED, at));
+        publish(at);
         heapBytes -= table.heapBytes();
         cache.clear();
-        expiring.removeIf(version -> version.versions.table == table);
+        expiring.forget(table);
+        claimed.removeIf(row -> row.versions.table == table);
         leases.forget(table);
-        history.clear(at);
-        history.forget(table);
-        revision = at;
+        table.drop(at, history.rowsOf(table));
+        adoptDropped(table);
+    }
+
+    /** Keeps a dropped table for as long as the history refers to it. */
+    void adoptDropped(Table table) {
+        dropped.put(table.dropped(), table);
     }
 
     /** Creates a table. */
@@ -168,22 +203,38 @@ final class RowStore {
         RowVersion row = versions.row();
         count(versions.table, null, row);
         if (row != null) {
-            schedule(row);
+            index(row);
         }
     }
 
-    /** Lets the current version of a row expire by its time to live or with its lease, if it has one. */
-    private void schedule(RowVersion version) {
+    /** Indexes the current version of a row, if it has a time to live or a lease, or is in a queue. */
+    private void index(RowVersion version) {
         if (version.expires > 0) {
             expiring.add(version);
         } else if (version.lease != Lease.NONE) {
             version.versions.table.lease(version.lease).rows.add(version.versions);
+        } else if (version.kind == RowVersion.QUEUED) {
+            version.versions.table.queued.put(version.placeInQueue(), version);
+        } else if (version.kind == RowVersion.CLAIMED) {
+            claimed.add(version);
+        }
+    }
+
+    private void unindex(RowVersion version) {
+        if (version.expires > 0) {
+            expiring.remove(version);
+        } else if (version.lease != Lease.NONE) {
+            version.versions.table.lease(version.lease).rows.remove(version.versions);
+        } else if (version.kind == RowVersion.QUEUED) {
+            version.versions.table.queued.remove(version.placeInQueue());
+        } else if (version.kind == RowVersion.CLAIMED) {
+            claimed.remove(version);
         }
     }
 
     /** Takes over the history from a snapshot: all versions that are newer than the floor. */
     void adopt(List<RowVersion> recent) {
-        recent.sort(Comparator.<RowVersion>comparingLong(v -> v.revision).thenComparing(BY_ROW));
+        recent.sort(Comparator.<RowVersion>comparingLong(v -> v.revision).thenComparing(RowVersion.BY_ROW));
         for (int i = 0; i < recent.size(); ) {
             RowVersion commit = recent.get(i);
             RowVersion end = commit;
@@ -206,12 +257,10 @@ final class RowStore {
         RowVersion before = versions.head;
         version.previous = before;
         count(versions.table, before, version);
-        if (before != null && before.expires > 0) {
-            expiring.remove(before);
-        } else if (before != null && before.lease != Lease.NONE) {
-            versions.table.lease(before.lease).rows.remove(versions);
+        if (before != null) {
+            unindex(before);
         }
-        schedule(version);
+        index(version);
         versions.head = version;
         if (last == null) {
             first = version;
@@ -228,5 +277,17 @@ final class RowStore {
      * @param lease its ID; {@link Lease#NONE} if the row has none, which it must if it expires by itself
      * @param at the revision
      */
-    record Draft(byte[] value, long expires, long lease, long at) {}
+    record Draft(
+            byte kind,
+            byte[] value,
+            long expires,
+            long lease,
+            long at,
+            @Nullable MemberId writer) {
+
+        /** An ordinary row that does not expire. */
+        Draft(byte[] value, long at, @Nullable MemberId writer) {
+            this(RowVersion.PUT, value, 0, Lease.NONE, at, writer);
+        }
+    }
 }

@@ -1,5 +1,10 @@
 package org.consort.database.machine;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import org.consort.MemberId;
+import org.consort.database.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /** The version of a row that one write created. Immutable, except that its links to other versions are cut when nobody can read those any more. */
@@ -8,14 +13,25 @@ final class RowVersion {
     static final byte PUT = 0;
     static final byte DELETED = 1;
     static final byte EXPIRED = 2;
+    /** Tells watches that the table was dropped. Its key has no meaning. */
+    static final byte DROPPED = 3;
+    /** A row of a queue that is free. */
+    static final byte QUEUED = 4;
+    /** A row of a queue that its writer has claimed. */
+    static final byte CLAIMED = 5;
+
     static final byte[] NO_VALUE = {};
+
+    /** The order of rows in a snapshot. */
+    static final Comparator<RowVersion> BY_ROW = Comparator.<RowVersion>comparingLong(v -> v.versions.table.created)
+            .thenComparing(v -> v.versions.key, Arrays::compareUnsigned);
 
     final RowVersions versions;
     final long revision;
     final byte kind;
     final byte[] value;
 
-    /** The tick at which the row expires; 0 for never. */
+    /** The tick at which the row expires if there is no outage; 0 for never. See {@link ExpiringRows#deadline}. */
     final long expires;
 
     /** The revision at which the row was created. */
@@ -26,6 +42,8 @@ final class RowVersion {
 
     final long lease;
 
+    final @Nullable MemberId writer;
+
     /** The previous version of the row; null if there was none, or it is no longer kept. */
     @Nullable
     RowVersion previous;
@@ -34,10 +52,11 @@ final class RowVersion {
     @Nullable
     RowVersion sibling;
 
-    RowVersion(RowVersions versions, byte kind, RowStore.Draft draft, long created, long number) {
+    RowVersion(RowVersions versions, RowStore.Draft draft, long created, long number) {
         this.versions = versions;
         this.revision = draft.at();
-        this.kind = kind;
+        this.kind = draft.kind();
+        this.writer = draft.writer();
         this.value = draft.value();
         this.expires = draft.expires();
         this.lease = draft.lease();
@@ -49,17 +68,34 @@ final class RowVersion {
     static RowVersion put(RowVersions versions, RowStore.Draft draft) {
         RowVersion row = versions.row();
         return row == null
-                ? new RowVersion(versions, PUT, draft, draft.at(), 1)
-                : new RowVersion(versions, PUT, draft, row.created, row.number + 1);
+                ? new RowVersion(versions, draft, draft.at(), 1)
+                : new RowVersion(versions, draft, row.created, row.number + 1);
     }
 
     /** The version that marks a row as deleted or expired. */
     static RowVersion tombstone(RowVersions versions, byte kind, long at) {
-        return new RowVersion(versions, kind, new RowStore.Draft(NO_VALUE, 0, Lease.NONE, at), 0, 0);
+        return new RowVersion(versions, new RowStore.Draft(kind, NO_VALUE, 0, Lease.NONE, at, null), 0, 0);
     }
 
     boolean isRow() {
-        return kind == PUT;
+        return isRow(kind);
+    }
+
+    static boolean isRow(byte kind) {
+        return kind == PUT || kind >= QUEUED;
+    }
+
+    /** Orders the free rows of a queue. After two claims a row goes to the back, so that it can't block the others by crashing every worker. */
+    byte[] placeInQueue() {
+        byte[] key = versions.key;
+        int prefix = key.length - Transaction.SEQUENCE_BYTES;
+        return number / 2 < 2
+                ? key
+                : ByteBuffer.allocate(key.length + Long.BYTES)
+                        .put(key, 0, prefix)
+                        .putLong(revision)
+                        .put(key, prefix, Transaction.SEQUENCE_BYTES)
+                        .array();
     }
 
     /** Its size, as quotas and the history count it. */

@@ -2,7 +2,9 @@ package org.consort.database.machine;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.ConsortException;
@@ -29,7 +31,8 @@ final class SnapshotReads {
                 version.revision,
                 version.created,
                 version.number,
-                version.lease);
+                version.lease,
+                Optional.ofNullable(version.writer));
     }
 
     /** The current version of a row. */
@@ -123,7 +126,7 @@ final class SnapshotReads {
 
         @Override
         public Optional<Row> get(String table, Key key) {
-            RowVersions versions = table(table).versions(key.bytes());
+            RowVersions versions = rows(table).get(key.bytes());
             RowVersion row = versions == null ? null : versions.rowAt(revision());
             return row == null ? Optional.empty() : Optional.of(row(row));
         }
@@ -132,9 +135,7 @@ final class SnapshotReads {
         public List<Row> scan(String table, KeyRange range, int limit) {
             checkLimit(limit);
             List<Row> rows = new ArrayList<>();
-            for (RowVersions versions : table(table)
-                    .rows(range.from().bytes(), range.to().map(Key::bytes))
-                    .values()) {
+            for (RowVersions versions : rows(table, range)) {
                 RowVersion row = versions.rowAt(revision());
                 if (row != null) {
                     rows.add(row(row));
@@ -148,7 +149,7 @@ final class SnapshotReads {
 
         @Override
         public long count(String table, KeyRange range) {
-            return table(table).rows(range.from().bytes(), range.to().map(Key::bytes)).values().stream()
+            return rows(table, range).stream()
                     .filter(versions -> versions.rowAt(revision()) != null)
                     .count();
         }
@@ -160,16 +161,24 @@ final class SnapshotReads {
             }
         }
 
-        private Table table(String name) {
+        private Collection<RowVersions> rows(String table, KeyRange range) {
+            return Table.range(rows(table), range.from().bytes(), range.to().map(Key::bytes))
+                    .values();
+        }
+
+        private NavigableMap<byte[], RowVersions> rows(String name) {
             if (closed.get()) {
                 throw new IllegalStateException("the snapshot of revision " + revision() + " is closed");
             }
             @Nullable Table table = store.directory().get(name);
-            if (table == null || table.created > revision()) {
-                DeclinedException why = store.directory().missing(name);
-                throw new RejectedException(why.reason(), why.detail());
+            if (table != null && table.created <= revision()) {
+                NavigableMap<byte[], RowVersions> rows = table.rows();
+                if (table.dropped() == 0) {
+                    return rows;
+                }
             }
-            return table;
+            DeclinedException why = store.directory().missing(name);
+            throw new RejectedException(why.reason(), why.detail());
         }
     }
 }

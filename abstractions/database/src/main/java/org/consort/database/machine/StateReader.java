@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.database.LockRequest;
 import org.consort.database.TableInfo;
+import org.consort.database.Transaction;
 import org.consort.models.ByteStreamReader;
 import org.consort.models.Names;
 import org.consort.models.SnapshotFormat;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class StateReader {
 
     private static final int NONE = 0;
+    private static final int MOST_TABLES = Limits.TABLES + Limits.RESERVED_TABLES;
+    private static final int MOST_ID_BYTES = 128;
     private static final int VERSION_BYTES = 5 * Long.BYTES + 1 + Integer.BYTES;
     private static final int TOLD_BYTES = 1 << 20;
 
@@ -29,6 +33,7 @@ final class StateReader {
     private final Map<Long, Table> tables = new TreeMap<>();
     private final List<RowVersion> recent = new ArrayList<>();
     private final LongConsumer progress;
+    private final List<MemberId> writers = new ArrayList<>();
     private long taken;
     private long told;
     private long revision;
@@ -47,12 +52,13 @@ final class StateReader {
         in.check(floor <= revision, "its oldest revision is greater than its current revision");
         RowStore store = new RowStore(revision, floor, natural(head));
         long epoch = natural(head);
-        for (int left = head.getInt(0, Limits.TABLES); left > 0; left--) {
+        store.expiring().read(head);
+        for (int left = head.getInt(0, MOST_TABLES + Limits.HISTORY_COMMITS); left > 0; left--) {
             readTable(head, store);
         }
-        LockTable locks = new LockTable();
+        LockTable locks = new LockTable(natural(head), head.getLong());
         long last = -1;
-        for (int left = head.getInt(0, Limits.LOCKS); left > 0; left--) {
+        for (int left = head.getInt(0, (1 + Limits.RESERVED_TABLES) * Limits.LOCKS); left > 0; left--) {
             LockHold hold = readHold(head);
             in.check(hold.lock() > last, "locks out of order");
             last = hold.lock();
@@ -70,15 +76,22 @@ final class StateReader {
         String name = Names.read(head);
         long created = natural(head);
         long quota = head.getLong();
+        long dropped = head.getLong(0, revision);
         in.check(
                 created <= revision
                         && quota >= 1
                         && quota <= TableInfo.MAX_QUOTA_BYTES
+                        && (dropped != 0 || store.directory().tables().size() < MOST_TABLES)
                         && store.directory().get(name) == null,
                 "an invalid table");
         Table table = new Table(name, created, quota);
         in.check(tables.put(created, table) == null, "two tables with the same revision");
-        store.directory().add(table);
+        if (dropped == 0) {
+            store.directory().add(table);
+        } else {
+            table.drop(dropped, List.of());
+            store.adoptDropped(table);
+        }
         for (int left = head.getInt(0, Limits.LEASES - store.leases().all().size()); left > 0; left--) {
             Lease lease = new Lease(table, head.getLong(), head.getLong(1, Limits.MILLIS));
             in.check(lease.id != Lease.NONE && !table.leases.containsKey(lease.id), "an invalid lease");
@@ -91,6 +104,7 @@ final class StateReader {
         hold.lease = natural(head);
         hold.deadline = natural(head);
         hold.purpose = LockHold.Purpose.of(head.getByte());
+        hold.permits = head.getInt();
         if (head.getFlag()) {
             hold.granted(new Receipt(head.getLong(), head.getLong()));
         }
@@ -121,7 +135,9 @@ final class StateReader {
             rows.add(versions);
             readVersions(versions);
             tell(length);
-            store.adopt(versions);
+            if (table.dropped() == 0) {
+                store.adopt(versions);
+            }
         }
         table.load(rows);
     }
@@ -149,7 +165,9 @@ final class StateReader {
             bound = version.revision - 1;
             if (newer == null) {
                 in.check(
-                        version.lease == Lease.NONE || versions.table.leases.containsKey(version.lease),
+                        version.lease == Lease.NONE
+                                || versions.table.dropped() != 0
+                                || versions.table.leases.containsKey(version.lease),
                         "a row with an unknown lease");
                 versions.head = version;
             } else {
@@ -172,14 +190,27 @@ final class StateReader {
         long lease = fields.getLong();
         int length = fields.getInt();
         in.check(at >= 0 && at <= bound, "versions out of order");
-        in.check(kind >= RowVersion.PUT && kind <= RowVersion.EXPIRED, "a version of unknown kind");
-        in.check(length >= 0 && length <= (kind == RowVersion.PUT ? Limits.VALUE_BYTES : 0), "a value is too large");
+        in.check(kind >= RowVersion.PUT && kind <= RowVersion.CLAIMED, "a version of unknown kind");
+        in.check(length >= 0 && length <= (RowVersion.isRow(kind) ? Limits.VALUE_BYTES : 0), "a value is too large");
         in.check(kind == RowVersion.PUT || expires == 0 && lease == Lease.NONE, "a deleted row that expires");
         in.check(expires == 0 || lease == Lease.NONE, "a row with a time to live and a lease");
+        in.check(
+                kind < RowVersion.QUEUED || versions.key.length > Transaction.SEQUENCE_BYTES,
+                "a queued row without a number");
         in.check(created <= at, "a row that was written before it was created");
         byte[] value = in.getRaw(length);
         taken += length;
-        return new RowVersion(versions, kind, new RowStore.Draft(value, expires, lease, at), created, number);
+        MemberId writer = readWriter();
+        in.check(writer != null || kind != RowVersion.CLAIMED, "a claim without a member");
+        return new RowVersion(versions, new RowStore.Draft(kind, value, expires, lease, at, writer), created, number);
+    }
+
+    private @Nullable MemberId readWriter() throws IOException {
+        int number = in.count(writers.size() + 1);
+        if (number > writers.size()) {
+            writers.add(in.getSection(MOST_ID_BYTES).getId());
+        }
+        return number == 0 ? null : writers.get(number - 1);
     }
 
     private static long natural(ByteReader fields) {

@@ -3,10 +3,13 @@ package org.consort.database.machine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.models.ByteStreamWriter;
 import org.consort.models.Names;
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateSnapshot implements Snapshot {
 
-    static final SnapshotFormat FORMAT = new SnapshotFormat(DatabaseFactory.NAME, 0x43444232);
+    static final SnapshotFormat FORMAT = new SnapshotFormat(DatabaseFactory.NAME, 0x43444233);
 
     private final WriteHistory history;
     private final WriteHistory.Pin pin;
@@ -30,6 +33,10 @@ final class StateSnapshot implements Snapshot {
     private final DatabaseState source;
     private final byte[] head;
     private final List<Table> tables;
+    private final List<TableRows> rows;
+
+    /** The rows of a table, which stay even if it is dropped while they are written. */
+    private record TableRows(Collection<RowVersions> all, boolean isDropped) {}
 
     StateSnapshot(DatabaseState state, long epoch) {
         RowStore store = state.store();
@@ -38,7 +45,11 @@ final class StateSnapshot implements Snapshot {
         // Only the group's thread raises the floor, and this is the group's thread.
         this.pin = Objects.requireNonNull(history.pin(history.floor(), revision));
         this.tables = new ArrayList<>(store.directory().tables());
+        tables.addAll(store.droppedAfter(pin.from()));
         tables.sort(Comparator.comparingLong(table -> table.created));
+        this.rows = tables.stream()
+                .map(table -> new TableRows(table.rows().values(), table.dropped() != 0))
+                .toList();
         this.head = head(state, epoch);
         this.source = new DatabaseState(store, state.locks(), epoch);
     }
@@ -52,10 +63,10 @@ final class StateSnapshot implements Snapshot {
     public void writeTo(OutputStream stream) throws IOException {
         FORMAT.write(stream, out -> {
             out.putBytes(head);
-            for (Table table : tables) {
-                for (RowVersions versions :
-                        table.rows(RowVersion.NO_VALUE, Optional.empty()).values()) {
-                    write(out, versions);
+            Map<MemberId, Integer> writers = new HashMap<>();
+            for (TableRows table : rows) {
+                for (RowVersions versions : table.all()) {
+                    write(out, versions, table.isDropped(), writers);
                 }
                 out.fields().putShort(0);
             }
@@ -67,14 +78,16 @@ final class StateSnapshot implements Snapshot {
         history.unpin(pin);
     }
 
-    private void write(ByteStreamWriter out, RowVersions rowVersions) throws IOException {
+    private void write(ByteStreamWriter out, RowVersions rowVersions, boolean isDropped, Map<MemberId, Integer> writers)
+            throws IOException {
         List<RowVersion> versions = new ArrayList<>(1);
         RowVersion version = rowVersions.at(revision);
         while (version != null && version.revision > pin.from()) {
             versions.add(version);
             version = version.previous;
         }
-        if (version != null && version.isRow()) {
+        // Of a dropped table, only the history remains.
+        if (version != null && version.isRow() && !(isDropped && versions.isEmpty())) {
             versions.add(version);
         }
         if (versions.isEmpty()) {
@@ -85,6 +98,18 @@ final class StateSnapshot implements Snapshot {
             out.fields().putLong(each.revision).putByte(each.kind).putLong(each.expires);
             out.fields().putLong(each.created).putLong(each.number).putLong(each.lease);
             out.putBytes(each.value);
+            writeWriter(out, each.writer, writers);
+        }
+    }
+
+    /** Writers are numbered from 1 in the order in which they appear. The first use of a number is followed by the ID. */
+    private static void writeWriter(ByteStreamWriter out, @Nullable MemberId writer, Map<MemberId, Integer> numbers)
+            throws IOException {
+        int known = numbers.size();
+        int number = writer == null ? 0 : numbers.computeIfAbsent(writer, first -> known + 1);
+        out.fields().putInt(number);
+        if (writer != null && number > known) {
+            out.putBytes(new ByteWriter().putId(writer).toBytes());
         }
     }
 
@@ -94,17 +119,20 @@ final class StateSnapshot implements Snapshot {
         out.putLong(pin.from());
         out.putLong(state.store().ticks());
         out.putLong(epoch);
+        state.store().expiring().write(out);
         out.putInt(tables.size());
         for (Table table : tables) {
             Names.write(out, table.name);
             out.putLong(table.created);
             out.putLong(table.quota);
+            out.putLong(table.dropped());
             out.putInt(table.leases.size());
             table.leases
                     .values()
                     .forEach(
                             lease -> out.putLong(lease.id).putLong(lease.millis).putLong(lease.deadline));
         }
+        out.putLong(state.locks().tokenBase()).putLong(state.locks().line());
         out.putInt(state.locks().all().size());
         for (LockHold hold : state.locks().all()) {
             write(out, hold);
@@ -118,7 +146,7 @@ final class StateSnapshot implements Snapshot {
         out.putId(hold.member());
         out.putLong(hold.lease);
         out.putLong(hold.deadline);
-        out.putByte(hold.purpose.ordinal());
+        out.putByte(hold.purpose.ordinal()).putInt(hold.permits);
         @Nullable Receipt token = hold.token().orElse(null);
         out.putFlag(token != null);
         if (token != null) {

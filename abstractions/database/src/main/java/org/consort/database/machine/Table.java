@@ -26,7 +26,16 @@ final class Table {
     /** By ID. */
     final NavigableMap<Long, Lease> leases = new TreeMap<>();
 
-    private ConcurrentNavigableMap<byte[], RowVersions> versionsByKey =
+    /** The free rows of its queues, by {@link RowVersion#placeInQueue}. */
+    final NavigableMap<byte[], RowVersion> queued = new TreeMap<>(SortedRows.KEY_ORDER);
+
+    /** Whether it has reserves of its own; see {@link Limits#isReserved}. */
+    final boolean isReserved;
+    /** How many locks count against its reserve. */
+    int reservedLocks;
+
+    private volatile long dropped;
+    private volatile ConcurrentNavigableMap<byte[], RowVersions> versionsByKey =
             new ConcurrentSkipListMap<>(SortedRows.KEY_ORDER);
     long quota;
     private long bytes;
@@ -37,6 +46,7 @@ final class Table {
         this.nameBytes = name.getBytes(StandardCharsets.US_ASCII);
         this.hash = TableDirectory.hash(nameBytes);
         this.created = created;
+        this.isReserved = Limits.isReserved(name);
         this.quota = quota;
     }
 
@@ -55,7 +65,16 @@ final class Table {
 
     /** The versions of all rows, or of those in a range. Weakly consistent: other threads see at least the rows that existed when they began. */
     NavigableMap<byte[], RowVersions> rows(byte[] from, Optional<byte[]> to) {
-        return to.isPresent() ? versionsByKey.subMap(from, true, to.get(), false) : versionsByKey.tailMap(from, true);
+        return range(versionsByKey, from, to);
+    }
+
+    /** The result keeps its rows when the table is dropped. */
+    NavigableMap<byte[], RowVersions> rows() {
+        return versionsByKey;
+    }
+
+    static <V> NavigableMap<byte[], V> range(NavigableMap<byte[], V> rows, byte[] from, Optional<byte[]> to) {
+        return to.isPresent() ? rows.subMap(from, true, to.get(), false) : rows.tailMap(from, true);
     }
 
     /**
@@ -79,9 +98,22 @@ final class Table {
         return versions;
     }
 
-    /** Takes over all rows from a snapshot, in the order of their keys. Called before other threads see this table. */
+    /** Replaces all rows with these, which are in the order of their keys. */
     void load(List<RowVersions> sorted) {
         versionsByKey = new ConcurrentSkipListMap<>(new SortedRows(sorted));
+    }
+
+    /** Releases all rows but these. A concurrent reader must check {@link #dropped} after it has read. */
+    void drop(long at, List<RowVersions> kept) {
+        dropped = at;
+        load(kept);
+        queued.clear();
+        leases.clear();
+    }
+
+    /** The revision at which it was dropped; 0 if it exists. */
+    long dropped() {
+        return dropped;
     }
 
     void remove(RowVersions versions) {

@@ -10,13 +10,16 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.consort.MemberId;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
 import org.consort.database.Transaction;
 import org.consort.models.DeclinedException;
 import org.consort.models.Names;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
+import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the steps of one transaction outside the store, and writes the results to the store if all steps succeed. */
@@ -26,9 +29,11 @@ final class TransactionExecutor {
     private final LockTable locks;
     private final Optional<LockHold> lock;
     private final long at;
+    private final MemberId sender;
     private final NavigableMap<RowKey, Staged> staged = new TreeMap<>();
     private final Results results = new Results(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final RowBudget budget;
+    private int enqueued;
 
     /** Identifies a row. */
     private record RowKey(Table table, byte[] key) implements Comparable<RowKey> {
@@ -61,11 +66,12 @@ final class TransactionExecutor {
     /** What the steps found; see {@link org.consort.database.CommitResult}. */
     record Results(List<Optional<RowVersion>> rows, List<Boolean> branches, List<Range> ranges) {}
 
-    TransactionExecutor(DatabaseState state, Optional<LockHold> lock, long at) {
+    TransactionExecutor(DatabaseState state, Optional<LockHold> lock, Entry entry) {
         this.store = state.store();
         this.locks = state.locks();
-        this.lock = lock.filter(hold -> hold.purpose != LockHold.Purpose.TURN);
-        this.at = at;
+        this.lock = lock.filter(hold -> hold.purpose.blocksWrites());
+        this.at = entry.index();
+        this.sender = entry.sender();
         this.budget = new RowBudget(store.history().floor());
     }
 
@@ -78,7 +84,7 @@ final class TransactionExecutor {
     Results run(ByteReader in, boolean yields) {
         steps(in, 0);
         if (yields) {
-            staged.keySet().forEach(TransactionExecutor::checkTurn);
+            staged.keySet().forEach(rowKey -> checkTurn(rowKey, DatabaseError.CONFLICT));
         }
         checkQuotas();
         checkLeases();
@@ -121,6 +127,10 @@ final class TransactionExecutor {
             case RequestCodec.ADD -> add(rowKey(table, in), in.getLong(), in.getLong());
             case RequestCodec.GET -> get(rowKey(table, in));
             case RequestCodec.SCAN -> scan(table, in);
+            case RequestCodec.IF_NO_TURN -> checkTurn(rowKey(table, in), DatabaseError.LOCKED);
+            case RequestCodec.ENQUEUE -> enqueue(table, in);
+            case RequestCodec.CLAIM -> claim(table, Fields.key(in, 1));
+            case RequestCodec.REQUEUE -> requeue(rowKey(table, in));
             default -> throw new MalformedException("a step of kind " + kind);
         }
     }
@@ -154,6 +164,7 @@ final class TransactionExecutor {
                     "the writes after revision " + since
                             + " are no longer in the history: read again, and commit sooner");
         }
+        checkNotDropped(table, since, DatabaseError.CONFLICT);
         RowVersion commit = store.history().after(since);
         while (commit != null) {
             for (RowVersion version = commit; version != null; version = version.sibling) {
@@ -184,7 +195,7 @@ final class TransactionExecutor {
         if (row == null) {
             throw conflict(rowKey, "it does not exist, so it can't be updated");
         }
-        stage(rowKey, value.orElse(row.value), lease.isPresent() ? 0 : row.expires, lease.orElse(row.lease));
+        stage(rowKey, value.orElse(row.value), lease.isPresent() ? 0 : expires(row), lease.orElse(row.lease));
     }
 
     private void delete(RowKey rowKey) {
@@ -210,8 +221,49 @@ final class TransactionExecutor {
             throw conflict(rowKey, number + " plus " + delta + " would be less than " + least + ", or would overflow");
         }
         byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(0, sum).array();
-        stage(rowKey, value, row == null ? 0 : row.expires, row == null ? Lease.NONE : row.lease);
+        stage(rowKey, value, row == null ? 0 : expires(row), row == null ? Lease.NONE : row.lease);
         get(rowKey);
+    }
+
+    /** For a version that keeps the remaining time to live of this one. */
+    private long expires(RowVersion row) {
+        return row.expires == 0 ? 0 : Math.max(1, store.expiring().deadline(row));
+    }
+
+    private void enqueue(Table table, ByteReader in) {
+        byte[] prefix = Fields.key(in, 1);
+        in.check(prefix.length + Transaction.SEQUENCE_BYTES <= Key.LIMIT, "the prefix of a queue is too long");
+        ByteBuffer key = ByteBuffer.allocate(prefix.length + Transaction.SEQUENCE_BYTES);
+        RowKey rowKey = new RowKey(
+                table, key.put(prefix).putLong(at).putShort((short) enqueued++).array());
+        ifRevision(rowKey, 0);
+        stageInQueue(rowKey, RowVersion.QUEUED, in.getBytes(Limits.VALUE_BYTES));
+    }
+
+    private void claim(Table table, byte[] prefix) {
+        Optional<byte[]> end = KeyRange.prefix(Key.of(prefix)).to().map(Key::bytes);
+        for (RowVersion free : Table.range(table.queued, prefix, end).values()) {
+            budget.visit();
+            RowKey rowKey = new RowKey(table, free.versions.key);
+            if (!staged.containsKey(rowKey)) {
+                stageInQueue(rowKey, RowVersion.CLAIMED, free.value);
+                get(rowKey);
+                return;
+            }
+        }
+        results.rows().add(Optional.empty());
+    }
+
+    private void requeue(RowKey rowKey) {
+        RowVersion row = row(rowKey);
+        if (row == null || row.kind != RowVersion.CLAIMED || row.revision == at) {
+            throw conflict(rowKey, "no earlier transaction has claimed it");
+        }
+        stageInQueue(rowKey, RowVersion.QUEUED, row.value);
+    }
+
+    private void stageInQueue(RowKey rowKey, byte kind, byte[] value) {
+        stage(rowKey, new RowStore.Draft(kind, value, 0, Lease.NONE, at, sender));
     }
 
     private void get(RowKey rowKey) {
@@ -227,12 +279,12 @@ final class TransactionExecutor {
         long revision = in.getLong(0, Long.MAX_VALUE);
         Range range = revision == 0
                 ? current(table, from, to, limit)
-                : stored(table.rows(from, to).values(), readable(revision), limit);
+                : stored(table.rows(from, to).values(), readable(table, revision), limit);
         range.rows().forEach(row -> budget.read(row.versions.key.length + row.value.length));
         results.ranges().add(range);
     }
 
-    private long readable(long revision) {
+    private long readable(Table table, long revision) {
         if (revision > store.revision()) {
             throw new DeclinedException(
                     DatabaseError.FUTURE_REVISION,
@@ -241,7 +293,15 @@ final class TransactionExecutor {
         if (revision < store.history().floor()) {
             throw new DeclinedException(DatabaseError.COMPACTED, SnapshotReads.compacted(store, revision));
         }
+        checkNotDropped(table, revision, DatabaseError.COMPACTED);
         return revision;
+    }
+
+    private void checkNotDropped(Table table, long since, DatabaseError error) {
+        if (since < table.created && store.droppedAfter(since).stream().anyMatch(old -> old.name.equals(table.name))) {
+            throw new DeclinedException(
+                    error, "table '" + table.name + "' was dropped after revision " + since + ": read it again");
+        }
     }
 
     /** The rows of a range after the previous steps. */
@@ -277,14 +337,18 @@ final class TransactionExecutor {
     }
 
     private void stage(RowKey rowKey, byte[] value, long expires, long lease) {
+        stage(rowKey, new RowStore.Draft(RowVersion.PUT, value, expires, lease, at, sender));
+    }
+
+    private void stage(RowKey rowKey, RowStore.Draft draft) {
         Table table = rowKey.table();
         locks.checkWrite(table, rowKey.key(), lock);
-        if (lease != Lease.NONE) {
-            table.lease(lease);
+        if (draft.lease() != Lease.NONE) {
+            table.lease(draft.lease());
         }
         RowVersions stored = store.versions(table, rowKey.key());
         RowVersions versions = stored == null ? new RowVersions(table, rowKey.key()) : stored;
-        staged.put(rowKey, new Staged(stored, RowVersion.put(versions, new RowStore.Draft(value, expires, lease, at))));
+        staged.put(rowKey, new Staged(stored, RowVersion.put(versions, draft)));
     }
 
     /** The row after the previous steps; null if it does not exist. */
@@ -297,9 +361,10 @@ final class TransactionExecutor {
         return versions == null ? null : versions.row();
     }
 
-    private static void checkTurn(RowKey rowKey) {
-        if (rowKey.table().turns.anyHeldOver(rowKey.key(), scope -> !isWholeTable(scope))) {
-            throw conflict(rowKey, "another transaction has priority");
+    private static void checkTurn(RowKey rowKey, DatabaseError error) {
+        if (rowKey.table().turns.anyHeldOver(rowKey.key(), scope -> scope.exclusive() && !isWholeTable(scope))) {
+            throw new DeclinedException(
+                    error, describe(rowKey.table(), rowKey.key()) + "another transaction has priority");
         }
     }
 
@@ -344,7 +409,11 @@ final class TransactionExecutor {
         RowVersion row = write.row();
         RowVersions stored = write.stored();
         if (row != null) {
-            store.put(rowKey.table(), stored, rowKey.key(), new RowStore.Draft(row.value, row.expires, row.lease, at));
+            store.put(
+                    rowKey.table(),
+                    stored,
+                    rowKey.key(),
+                    new RowStore.Draft(row.kind, row.value, row.expires, row.lease, at, sender));
         } else if (stored != null && stored.row() != null) {
             store.delete(stored, at);
         }
@@ -360,7 +429,10 @@ final class TransactionExecutor {
     }
 
     static DeclinedException conflict(Table table, byte[] key, String what) {
-        return new DeclinedException(
-                DatabaseError.CONFLICT, "row " + Key.of(key) + " of table '" + table.name + "': " + what);
+        return new DeclinedException(DatabaseError.CONFLICT, describe(table, key) + what);
+    }
+
+    private static String describe(Table table, byte[] key) {
+        return "row " + Key.of(key) + " of table '" + table.name + "': ";
     }
 }

@@ -65,6 +65,15 @@ final class Watcher {
         }
     }
 
+    /** Its table was dropped. That deletes rows without events. */
+    void dropped(long revision) {
+        long after = watch.notifiedRevision();
+        if (isOpen() && after < revision) {
+            WatchCursor.of(watch).moveTo(revision);
+            call(() -> listener.compacted(after, revision));
+        }
+    }
+
     /** Continues at another position, and reports that if the watch begins before this revision. */
     void skip(AtomicLong position, long begin) {
         if (isOpen()) {

@@ -106,7 +106,7 @@ final class Watchers {
     /** Something was written. Costs nothing if nobody watches. */
     void wake(DatabaseStateMachine machine) {
         if ((!all.isEmpty() || !waiting.isEmpty())
-                && registry.hasServed()
+                && registry.isVisible(machine)
                 && !awake.get()
                 && awake.compareAndSet(false, true)) {
             machine.context().callback(this::read);

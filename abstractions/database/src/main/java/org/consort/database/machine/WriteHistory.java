@@ -2,8 +2,10 @@ package org.consort.database.machine;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -118,12 +120,17 @@ final class WriteHistory {
         }
     }
 
-    /** Drops all writes, because a table was dropped at this revision. Group's thread. */
-    void clear(long at) {
-        compact(at);
-        release(at);
-        lastCompacted = at;
-        lastDropped = at;
+    /** The rows of a table that the history refers to, in the order of their keys. Group's thread. */
+    List<RowVersions> rowsOf(Table table) {
+        Map<byte[], RowVersions> rows = new TreeMap<>(SortedRows.KEY_ORDER);
+        for (long at = indexAfter(table.created, next); at < next; at++) {
+            for (RowVersion version = slot(at); version != null; version = version.sibling) {
+                if (version.versions.table == table) {
+                    rows.put(version.versions.key, version.versions);
+                }
+            }
+        }
+        return List.copyOf(rows.values());
     }
 
     /**
@@ -187,11 +194,6 @@ final class WriteHistory {
             throw new IllegalStateException("the history has a gap at " + at);
         }
         return version;
-    }
-
-    /** Drops what is kept for pins of a table's rows: their readers still have the table itself. Group's thread. */
-    void forget(Table table) {
-        retained.keySet().removeIf(versions -> versions.table == table);
     }
 
     private void dropFirst() {

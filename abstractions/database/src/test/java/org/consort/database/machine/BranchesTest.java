@@ -55,13 +55,29 @@ class BranchesTest {
         cluster.join();
         cluster.settle();
         assertEquals(
-                Optional.of(new Row(A, ByteBuffer.wrap(TWO), written, created, 2, 0)),
+                Optional.of(new Row(
+                        A,
+                        ByteBuffer.wrap(TWO),
+                        written,
+                        created,
+                        2,
+                        0,
+                        Optional.of(cluster.nodes.get(0).member.id()))),
                 cluster.at(2).get(T, A));
 
         cluster.settled(database.delete(T, A));
         long again = cluster.settled(database.put(T, A, ONE));
 
-        assertEquals(Optional.of(new Row(A, ByteBuffer.wrap(ONE), again)), database.get(T, A));
+        assertEquals(
+                Optional.of(new Row(
+                        A,
+                        ByteBuffer.wrap(ONE),
+                        again,
+                        again,
+                        1,
+                        0,
+                        Optional.of(cluster.nodes.get(0).member.id()))),
+                database.get(T, A));
     }
 
     @Test

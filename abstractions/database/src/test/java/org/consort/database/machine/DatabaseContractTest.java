@@ -57,8 +57,8 @@ class DatabaseContractTest extends HandoverContract {
         byte[] value = ("v" + random.any()).getBytes(java.nio.charset.StandardCharsets.UTF_8);
         // Locks that contract entries ask for have these as their numbers.
         LockHandle grant = new LockHandle(random.between(2, 60), new Receipt(1, random.between(2, 60)));
-        LockHold.Purpose purpose = LockHold.Purpose.of(random.below(3));
-        return switch (random.below(26)) {
+        LockHold.Purpose purpose = LockHold.Purpose.of(random.below(4));
+        return switch (random.below(30)) {
             case 0, 1, 2, 17, 18 -> RequestCodec.create(table, random.between(500, 5_000));
             case 3 -> RequestCodec.putIf(table, key, random.below(2) == 0 ? 0 : random.below(60), value);
             case 4 -> RequestCodec.delete(table, key);
@@ -69,17 +69,19 @@ class DatabaseContractTest extends HandoverContract {
                                 .put(table, key, value, Duration.ofMillis(random.between(1, 500)))
                                 .add(table, Key.of("n"), random.below(9), -5)
                                 .delete(table, KeyRange.of("k1", "k3"))
-                                .build());
-            case 6 -> RequestCodec.lock(1, LockRequest.exclusive(table, key).lease(Duration.ofMillis(200)), purpose);
+                                .build(),
+                        0);
+            case 6 -> RequestCodec.lock(1, LockRequest.exclusive(table, key).lease(Duration.ofMillis(200)), purpose, 2);
             case 7 ->
                 RequestCodec.lock(
                         2,
                         LockRequest.shared(table, KeyRange.from(key))
                                 .and(LockRequest.exclusive(table, Key.of("z")))
                                 .timeout(Duration.ofMillis(300)),
-                        purpose);
+                        purpose,
+                        2);
             case 8 -> RequestCodec.unlock(grant);
-            case 9 -> RequestCodec.tick(random.between(1, 12));
+            case 9 -> RequestCodec.tick(random.between(1, 12), 0);
             case 10 -> random.chance(0.2) ? RequestCodec.drop(table) : RequestCodec.compact(random.below(40));
             case 11 -> ByteBuffer.wrap(value);
             case 12, 13 -> RequestCodec.grantLease(table, random.below(3), Duration.ofMillis(random.between(1, 500)));
@@ -89,6 +91,15 @@ class DatabaseContractTest extends HandoverContract {
                         table,
                         random.below(3));
             case 15, 16 -> branch(table, key, value, random.below(3));
+            case 19, 20 ->
+                RequestCodec.transaction(
+                        RequestCodec.TRANSACTION,
+                        Transaction.builder()
+                                .enqueue(table, key, value)
+                                .claim(table, Key.of("k"))
+                                .build(),
+                        0);
+            case 21 -> RequestCodec.outage(random.between(1, 60), random.below(900), 0);
             default -> RequestCodec.put(table, key, value);
         };
     }
@@ -103,6 +114,7 @@ class DatabaseContractTest extends HandoverContract {
                 Transaction.builder()
                         .branch(isNew, then, otherwise)
                         .scan(table, KeyRange.all(), 3)
-                        .build());
+                        .build(),
+                0);
     }
 }

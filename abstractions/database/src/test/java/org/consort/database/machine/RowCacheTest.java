@@ -39,7 +39,7 @@ class RowCacheTest {
         List<RowVersions> rows = IntStream.range(0, count)
                 .mapToObj(number -> table.make(("key/" + number).getBytes(StandardCharsets.US_ASCII)))
                 .toList();
-        rows.forEach(row -> row.head = RowVersion.put(row, new RowStore.Draft(new byte[0], 0, Lease.NONE, 2)));
+        rows.forEach(row -> row.head = RowVersion.put(row, new RowStore.Draft(new byte[0], 2, null)));
         return rows;
     }
 }

@@ -524,7 +524,7 @@ class TablesTest {
                             table(),
                             table().versions(bytes("k")),
                             bytes("k"),
-                            new RowStore.Draft(new byte[64_000], 0, Lease.NONE, 10_000 + i));
+                            new RowStore.Draft(new byte[64_000], 10_000 + i, null));
             store().publish(10_000 + i);
         }
         assertTrue(a.oldestRevision() > first);

@@ -131,7 +131,7 @@ class WatchesTest {
         List<Key> sorted = List.of(keys).stream().sorted().map(Key::of).toList();
         sorted.forEach(key -> all.put("t", key, new byte[1]));
         written.put(index + 1, sorted);
-        return apply(RequestCodec.transaction(RequestCodec.TRANSACTION, all.build()));
+        return apply(RequestCodec.transaction(RequestCodec.TRANSACTION, all.build(), 0));
     }
 
     @Test

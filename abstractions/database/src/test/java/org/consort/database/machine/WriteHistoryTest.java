@@ -112,7 +112,7 @@ class WriteHistoryTest {
         RowVersions row = new RowVersions(new Table("t", 1, 1), KEY);
         Thread writer = new Thread(() -> {
             for (int revision = 1; revision <= 3_000_000; revision++) {
-                history.add(RowVersion.put(row, new RowStore.Draft(RowVersion.NO_VALUE, 0, Lease.NONE, revision)));
+                history.add(RowVersion.put(row, new RowStore.Draft(RowVersion.NO_VALUE, revision, null)));
             }
         });
         writer.start();
@@ -135,7 +135,7 @@ class WriteHistoryTest {
     private void write(byte[] key) {
         Table table = store().directory().get("t");
         at++;
-        store().put(table, table.versions(key), key, new RowStore.Draft(new byte[LARGE], 0, Lease.NONE, at));
+        store().put(table, table.versions(key), key, new RowStore.Draft(new byte[LARGE], at, null));
         store().publish(at);
     }
 

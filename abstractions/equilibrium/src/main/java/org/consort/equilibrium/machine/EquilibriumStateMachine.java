@@ -78,6 +78,9 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     @Override
     protected ByteBuffer execute(Entry entry, ByteReader in) {
+        if (registry.reaches(this, entry)) {
+            serve();
+        }
         receipt = receipt(entry);
         checkLength(entry, Limits.ENTRY_BYTES);
         int kind = in.getByte();
@@ -109,7 +112,9 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         AgreementState agreement = agreementState(new AgreementLog(entry.index(), name, kind));
         state.add(agreement);
         agreement.enter(true, self());
-        takeUp(agreement);
+        if (registry.isVisible(this)) {
+            takeUp(agreement);
+        }
         return Responses.number(entry.index());
     }
 
@@ -138,7 +143,9 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         Optional<SettledValue> before = agreement.log().settled();
         state.remove(agreement);
         agreement.drop();
-        registry.proposals().remove(name);
+        if (registry.isVisible(this)) {
+            registry.proposals().remove(name);
+        }
         before.ifPresent(settled -> subscriptions(agreement).forEach(each -> each.revoked(context(), receipt)));
         return NOTHING;
     }
@@ -198,7 +205,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     private List<SettledSubscription> subscriptions(AgreementState agreement) {
         return registry.subscriptions().stream()
-                .filter(subscription -> subscription.isOf(agreement.log()))
+                .filter(subscription -> registry.isVisible(this) && subscription.isOf(agreement.log()))
                 .toList();
     }
 
@@ -298,13 +305,16 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
             Optional<SettledValue> before = agreement.log().settled();
             agreement.enter(isNew, self());
             tell(agreement, before);
-            if (begins) {
-                takeUp(agreement);
-            }
         }
-        if (begins) {
-            registry.subscriptions().forEach(this::hears);
+        if (registry.reaches(this, view) || begins && registry.isVisible(this)) {
+            serve();
         }
+    }
+
+    private void serve() {
+        registry.serve(this);
+        List.copyOf(state.all()).forEach(this::takeUp);
+        registry.subscriptions().forEach(this::hears);
     }
 
     @Override
@@ -332,6 +342,5 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     protected void begin(Optional<EquilibriumState> restored) {
         restored.ifPresent(saved -> state = saved);
         awaitsView = true;
-        registry.serve(this);
     }
 }

@@ -99,7 +99,9 @@ class ConvergenceTest {
         List<Agreement<Double>> all = open(cluster, "x", new Midpoint(0.001));
         all.get(0).propose(3.0);
         cluster.settle();
-        Agreement<Double> late = cluster.join(0).api().agreement("x", new Midpoint(0.001));
+        Cluster.Node joiner = cluster.join(0);
+        joiner.catchUp();
+        Agreement<Double> late = joiner.api().agreement("x", new Midpoint(0.001));
         cluster.crash(0);
         cluster.crash(0);
         cluster.settle();
@@ -108,13 +110,15 @@ class ConvergenceTest {
     }
 
     @Test
-    void who_proposes_while_he_catches_up_is_counted() {
+    void a_proposal_right_after_the_join_is_counted() {
         Cluster cluster = new Cluster(3);
         List<Agreement<Double>> all = open(cluster, "x", new Average(0.001));
         all.get(0).propose(1.0);
         cluster.settle();
         cluster.crash(2);
-        Agreement<Double> late = cluster.join(0).api().agreement("x", new Average(0.001));
+        Cluster.Node joiner = cluster.join(0);
+        joiner.catchUp();
+        Agreement<Double> late = joiner.api().agreement("x", new Average(0.001));
         late.propose(2.0);
         cluster.settle();
         assertEquals(1.5, all.get(0).status().orElseThrow().value(), "a view without that member came in between");

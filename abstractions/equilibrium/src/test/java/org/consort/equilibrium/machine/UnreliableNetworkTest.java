@@ -70,7 +70,7 @@ class UnreliableNetworkTest {
         for (int step = 0; step < STEPS; step++) {
             act(cluster, random);
             cluster.pass(random.between(0, 6 * Cluster.GAP));
-            cluster.nodes.forEach(this::look);
+            cluster.nodes.stream().filter(UnreliableNetworkTest::hasJoined).forEach(this::look);
         }
         cluster.nodes.forEach(node -> node.isCut = false);
         cluster.settle();
@@ -123,8 +123,16 @@ class UnreliableNetworkTest {
                 begin(cluster.nodes.get(at));
             }
             case 3, 4 -> node.isCut = !node.isCut;
-            default -> propose(node, random);
+            default -> {
+                if (hasJoined(node)) {
+                    propose(node, random);
+                }
+            }
         }
+    }
+
+    private static boolean hasJoined(Cluster.Node node) {
+        return node.entered().contains(node.member.id());
     }
 
     private void propose(Cluster.Node node, SeededRandom random) {

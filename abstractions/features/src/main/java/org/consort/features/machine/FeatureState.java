@@ -71,7 +71,7 @@ final class FeatureState {
                     "deployment " + other.id() + " of " + other.feature() + ", submitted at " + other.submitter()
                             + ", is in progress: try again when it has ended");
         }
-        FeatureSet proposed = proposal.action() == Action.RESTORE ? restored(proposal) : changed(proposal);
+        FeatureSet proposed = proposal.action() == Action.RESTORE ? restored(proposal) : changed(proposal, submitter);
         if (proposal.action() != Action.REMOVE) {
             checkSize(proposed, proposal.limitBytes());
         }
@@ -90,7 +90,7 @@ final class FeatureState {
         return proposal.features();
     }
 
-    private FeatureSet changed(Proposal proposal) {
+    private FeatureSet changed(Proposal proposal, MemberId submitter) {
         String name = proposal.name();
         Optional<FeatureDefinition> previous = installed.get(name);
         if (proposal.action() == Action.INSTALL && previous.isPresent()) {
@@ -107,7 +107,8 @@ final class FeatureState {
                 .get(name)
                 .map(feature -> proposal.keepsWhere() && previous.isPresent()
                         ? feature.withWhere(previous.get().where())
-                        : feature);
+                        : feature)
+                .map(feature -> feature.withSubmitter(submitter.name()));
         checkMembers(next);
         Stream<FeatureDefinition> others =
                 installed.features().stream().filter(each -> !each.name().equals(name));

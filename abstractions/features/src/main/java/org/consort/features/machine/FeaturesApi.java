@@ -84,6 +84,6 @@ final class FeaturesApi implements Features, FeatureBackend {
     }
 
     private FeatureState.Summary summary() {
-        return registry.serving().map(FeaturesStateMachine::summary).orElse(FeatureState.Summary.EMPTY);
+        return registry.visible().map(FeaturesStateMachine::summary).orElse(FeatureState.Summary.EMPTY);
     }
 }

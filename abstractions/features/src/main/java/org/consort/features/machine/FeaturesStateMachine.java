@@ -53,6 +53,7 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
 
     @Override
     protected ByteBuffer execute(Entry entry, ByteReader in) {
+        registry.reaches(this, entry);
         switch (Entries.constant(in, Entries.Kind.values())) {
             case PROPOSE -> propose(entry, in);
             case CHUNK -> append(entry, in);
@@ -94,6 +95,7 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
     @Override
     public void viewChanged(View view) {
         enter();
+        registry.reaches(this, view);
         state.viewChanged(view);
         advance(view.index());
     }

@@ -65,7 +65,7 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
 
     /** Why this node accepts no deployment from a member; empty if it does. */
     static Optional<String> operatorRefusal(StateMachineContext context, MemberId submitter) {
-        return context.isOperator(submitter)
+        return context.isOperator(submitter.name())
                 ? Optional.empty()
                 : Optional.of("'" + submitter.name() + "' is not in security.operators: submit the change at a member"
                         + " that is");

@@ -1,10 +1,12 @@
 package org.consort.features.machine;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
 import org.consort.feature.FeatureChange;
+import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureSet;
 import org.consort.feature.MemberStatus;
 import org.consort.spi.feature.FeatureRuntime;
@@ -117,6 +119,7 @@ final class RuntimeDriver {
         FeatureSet features = undecided.map(Rollout::proposed).orElse(state.installed());
         Optional<String> refusal = undecided
                 .flatMap(each -> LocalRegistry.operatorRefusal(context, each.submitter()))
+                .or(() -> untrusted(features.runBy(state.member(self).orElseThrow())))
                 .or(() -> features.features().isEmpty() ? Optional.empty() : registry.securityRefusal());
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(new SecurityException(refusal.get()));
@@ -130,6 +133,16 @@ final class RuntimeDriver {
             case START -> RuntimeCalls.guarded(() -> attached.start(goal));
             case COMMIT -> RuntimeCalls.guarded(() -> attached.commit(goal));
         };
+    }
+
+    /** Features may have been installed while this member was away, and could not refuse them. */
+    private Optional<String> untrusted(List<FeatureDefinition> features) {
+        return features.stream()
+                .filter(feature -> !context.isOperator(feature.submitter()))
+                .map(
+                        feature -> "feature " + feature.id() + " was submitted at '" + feature.submitter()
+                                + "', which is not in security.operators: remove the feature, or add that member to the setting")
+                .findFirst();
     }
 
     private void finish(Report report) {

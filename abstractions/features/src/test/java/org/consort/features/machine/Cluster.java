@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.consort.Group;
 import org.consort.Member;
-import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.Registration;
 import org.consort.feature.BundleArtifact;
@@ -106,7 +105,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
 
         Predicate<String> fails = call -> false;
         Predicate<String> hangs = call -> false;
-        Predicate<MemberId> operators = member -> true;
+        Predicate<String> operators = member -> true;
         int primaries;
         String running = "[]";
         StoredFeatures disk = new StoredFeatures(FeatureSet.EMPTY, Map.of(), Instant.EPOCH);
@@ -135,7 +134,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         }
 
         @Override
-        public boolean isOperator(MemberId member) {
+        public boolean isOperator(String member) {
             return operators.test(member);
         }
 

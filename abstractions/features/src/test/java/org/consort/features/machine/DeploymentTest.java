@@ -334,7 +334,7 @@ class DeploymentTest {
 
     @Test
     void one_member_that_does_not_accept_the_submitter_as_an_operator_prevents_the_change() {
-        cluster.node(2).operators = member -> member.name().equals("m2");
+        cluster.node(2).operators = "m2"::equals;
         assertTrue(done(cluster.submit(install(ONE))).reason().startsWith("m2: 'm0' is not in security.operators"));
         assertFalse(cluster.calls.contains("m2 prepare " + RUNS_ONE));
 
@@ -410,5 +410,17 @@ class DeploymentTest {
 
     private static List<Step> steps(Deployment deployment) {
         return deployment.members().stream().map(Deployment.MemberResult::step).toList();
+    }
+
+    @Test
+    void a_joiner_does_not_run_a_feature_from_a_member_that_is_no_operator() {
+        cluster.submit(install(ONE));
+        Cluster.Node joiner = cluster.join();
+        joiner.operators = "m2"::equals;
+        joiner.attach();
+        cluster.settle();
+
+        assertEquals("[]", joiner.running);
+        assertTrue(joiner.features().whyNotReady().orElseThrow().contains("submitted at 'm0'"));
     }
 }

@@ -7,10 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
@@ -31,12 +28,9 @@ import org.consort.spi.model.StateMachineContext;
 /** Applies the entries of the log, the same at every member. Each request is executed completely or not at all. */
 final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
-    private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
     private final LocalRegistry registry;
     private volatile MemoryState state = new MemoryState();
     private volatile boolean stopped;
-    private final AtomicBoolean armed = new AtomicBoolean();
     private long line;
 
     MemoryStateMachine(StateMachineContext context, LocalRegistry registry) {
@@ -56,6 +50,9 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     @Override
     protected ByteBuffer execute(Entry entry, ByteReader in) {
+        if (registry.reaches(this, entry)) {
+            serve();
+        }
         try {
             checkLength(entry, Limits.ENTRY_BYTES);
             return dispatch(in.getByte(), entry, in);
@@ -221,9 +218,10 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     public void viewChanged(View view) {
         line = view.line();
         enter();
-        registry.watchers().follow(line);
-        if (!registry.hasServed() && view.contains(self())) {
+        if (registry.reaches(this, view)) {
             serve();
+        } else if (registry.isVisible(this)) {
+            registry.watchers().follow(line);
         }
         state.barriers().removeAll(member -> !view.contains(member));
     }
@@ -282,7 +280,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
             state = saved;
             before.regions().close();
         });
-        if (registry.hasServed()) {
+        if (registry.isVisible(this)) {
             serve();
         }
     }
@@ -308,22 +306,6 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     }
 
     private void abandon(String barrier, BarrierArrival arrival) {
-        var unused = context()
-                .submit(RequestCodec.abandon(barrier, arrival.index()), Delivery.ATOMIC)
-                .thenAccept(this::abandoned);
-    }
-
-    private void abandoned(Outcome<ByteBuffer> outcome) {
-        if (outcome instanceof Outcome.NotExecuted && armed.compareAndSet(false, true)) {
-            context().callAfter(AGAIN_NANOS, 0);
-        }
-    }
-
-    /** Tries again after the group was busy: nobody else would ever remove these arrivals. */
-    @Override
-    public void alarm(long token) {
-        enter();
-        armed.set(false);
-        abandonOwn();
+        context().submitUntilOrdered(RequestCodec.abandon(barrier, arrival.index()));
     }
 }

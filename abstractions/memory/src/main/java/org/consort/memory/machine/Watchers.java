@@ -53,7 +53,7 @@ final class Watchers {
 
     /** Called after an entry has written. Takes time for the watches that overlap the write, not for the others. */
     void wrote(MemoryStateMachine machine, long index, WriteOperation operation) {
-        if (this.index.isEmpty() || !registry.hasServed()) {
+        if (this.index.isEmpty() || !registry.isVisible(machine)) {
             return;
         }
         List<Watcher> concerned = new ArrayList<>(1);
@@ -75,7 +75,7 @@ final class Watchers {
 
     /** A region was dropped. */
     void dropped(MemoryStateMachine machine, long index, String region) {
-        if (registry.hasServed()) {
+        if (registry.isVisible(machine)) {
             find(region, 0, Long.MAX_VALUE).forEach(watcher -> watcher.dropped(machine, index));
         }
     }
@@ -94,7 +94,7 @@ final class Watchers {
 
     /** A state machine has applied its last entry. */
     void stop(MemoryStateMachine machine) {
-        if (registry.hasServed()) {
+        if (registry.isVisible(machine)) {
             index.values()
                     .forEach(watcher -> watcher.reached(machine, machine.state().index()));
         }

@@ -70,7 +70,7 @@ class BarriersTest {
         cluster.settle();
         assertTrue(first.join().isDone());
         node.rejects = false;
-        node.takeAlarms().forEach(node.machine::alarm);
+        node.fireTimers();
         cluster.settle();
         var second = Outcome.of(cluster.at(1).awaitBarrier("b", 2));
         cluster.settle();

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.consort.spi.ByteReader;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes values by their declared types: numbers, texts, bytes, enums, records, DTOs, optionals, lists, sets, maps, arrays, and the values of
- * {@code java.time}. The bytes contain no type information and never name a class.
+ * {@code java.time}. The bytes never name a class. Those of a record or DTO have a fingerprint of its structure.
  *
  * <p>The encoding is canonical: sets and maps are sorted by their encoded bytes, so equal values have equal bytes at every member.
  */
@@ -26,11 +27,24 @@ public final class PlainEncoding implements ValueEncoding {
     /** The name of this encoding. */
     public static final String NAME = "plain";
 
+    /** All values of a record type begin with the same bytes, and this is their number. */
+    public static final int RECORD_HEADER_BYTES = 1 + Integer.BYTES;
+
     /** A shape refers to its classes, and so to a bundle that may have been updated since. Soft references let it go when memory runs short. */
     private final Map<Type, SoftReference<Shape>> shapes = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Creates the encoding. */
     public PlainEncoding() {}
+
+    /** Whether a type is encoded like a record, as a DTO is. */
+    public static boolean isRecord(Class<?> type) {
+        return Struct.isStruct(type);
+    }
+
+    /** A hash of the structure of these types. If it stays the same, values that were written earlier can still be read. */
+    public static int fingerprint(List<Type> types) {
+        return Fingerprint.of(types);
+    }
 
     @Override
     public String name() {

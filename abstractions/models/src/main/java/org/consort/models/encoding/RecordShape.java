@@ -2,20 +2,37 @@ package org.consort.models.encoding;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The shape of a record or DTO, part by part. It looks up the parts' shapes when it needs them first, because a record may contain itself. */
+/**
+ * The shape of a record or DTO, part by part. It looks up the parts' shapes when it needs them first, because a record may contain itself.
+ *
+ * <p>A value begins with a fingerprint of the parts' names and types. The parts follow in the order of their names. So another version of the record
+ * reads it correctly or not at all.
+ */
 final class RecordShape implements Shape {
 
     private final Type generic;
     private final Struct struct;
+    /** The positions of the parts, in the order of their names. */
+    private final int[] order;
+
+    private final int fingerprint;
     private volatile @Nullable List<Shape> shapes;
 
     RecordShape(Type generic) {
         this.generic = generic;
         this.struct = new Struct(generic);
+        this.order = IntStream.range(0, struct.parts().size())
+                .boxed()
+                .sorted(Comparator.comparing(i -> struct.parts().get(i).name()))
+                .mapToInt(i -> i)
+                .toArray();
+        this.fingerprint = Fingerprint.of(List.of(generic));
     }
 
     private List<Shape> shapes() {
@@ -40,9 +57,10 @@ final class RecordShape implements Shape {
         if (value == null) {
             return;
         }
+        out.fields().putInt(fingerprint);
         out.enter();
         List<Shape> all = shapes();
-        for (int i = 0; i < all.size(); i++) {
+        for (int i : order) {
             all.get(i).write(struct.get(value, struct.parts().get(i)), out);
         }
         out.leave();
@@ -53,10 +71,14 @@ final class RecordShape implements Shape {
         if (!ScalarShapes.Boxed.isThere(in)) {
             return null;
         }
+        if (in.fields.getInt() != fingerprint) {
+            throw new IllegalArgumentException("the value was written with other components than "
+                    + generic.getTypeName() + " has now: read it with the version that wrote it");
+        }
         in.enter();
         List<Shape> all = shapes();
         @Nullable Object[] values = new @Nullable Object[all.size()];
-        for (int i = 0; i < values.length; i++) {
+        for (int i : order) {
             values[i] = all.get(i).read(in);
         }
         in.leave();

@@ -1,11 +1,15 @@
 package org.consort.services.machine;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.consort.models.encoding.PlainEncoding;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.spi.replication.ValueEncoding;
+import org.consort.spi.service.ServiceInterface;
 
 /** An object that a user has registered. It is kept when the member rejoins and its state machine is replaced. Thread-safe. */
 final class RegisteredObject {
@@ -19,6 +23,7 @@ final class RegisteredObject {
     private final SequentialExecutor calls = new SequentialExecutor();
     private final CompletableFuture<ServiceInfo> live = new CompletableFuture<>();
     private final ServiceProperties properties;
+    private final Map<String, Integer> parameters = new TreeMap<>();
     private volatile Optional<RegisteredObject> replacement = Optional.empty();
     private volatile String why = "";
 
@@ -27,6 +32,12 @@ final class RegisteredObject {
         this.encoding = encoding;
         this.properties = ServiceProperties.of(spec.properties());
         this.invoker = new Invoker(spec.name(), spec.type(), spec.object(), encoding, running);
+        if (!spec.stateless() && spec.algorithm().equals(ServiceSpec.ACTIVE) && encoding instanceof PlainEncoding) {
+            new ServiceInterface(spec.type())
+                    .methods()
+                    .forEach(method ->
+                            parameters.put(method.signature(), PlainEncoding.fingerprint(method.parameterTypes())));
+        }
     }
 
     String name() {
@@ -107,6 +118,7 @@ final class RegisteredObject {
                 encoding.name(),
                 !spec.stateless(),
                 spec.onMismatch() == ServiceSpec.MismatchPolicy.EJECT,
-                java.util.List.of(spec.type().getName()));
+                List.of(spec.type().getName()),
+                parameters);
     }
 }

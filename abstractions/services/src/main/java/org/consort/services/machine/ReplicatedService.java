@@ -202,6 +202,7 @@ final class ReplicatedService implements ReplicationContext {
         } else {
             return Responses.waiting();
         }
+        descriptor = descriptor.withMethodsOf(request.descriptor());
         settle(index);
         return StateMachine.NOTHING;
     }

@@ -277,7 +277,7 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     @Override
     public Map<String, ServiceInfo> list() {
-        return registry.serving().map(ServicesStateMachine::list).orElse(Map.of());
+        return registry.visible().map(ServicesStateMachine::list).orElse(Map.of());
     }
 
     @Override

@@ -129,6 +129,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     @Override
     protected ByteBuffer execute(Entry entry, ByteReader in) {
+        registry.reaches(this, entry);
         index = entry.index();
         return switch (in.getByte()) {
             case EntryCodec.CALL -> call(entry, "", in);
@@ -346,6 +347,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     @Override
     public void viewChanged(View view) {
         enter();
+        registry.reaches(this, view);
         boolean joins = !isMember();
         index = view.index();
         present = view.members().stream().map(Member::id).toList();

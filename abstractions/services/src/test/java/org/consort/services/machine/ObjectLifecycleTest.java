@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
+import org.consort.service.Replicated;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
 import org.junit.jupiter.api.Test;
@@ -560,5 +562,45 @@ class ObjectLifecycleTest {
     /** Has no state. */
     interface Greeter {
         CompletableFuture<String> greet(String name);
+    }
+
+    interface Cents {
+        void book(List<Long> amounts);
+    }
+
+    interface Euros {
+        void book(List<Double> amounts);
+    }
+
+    @Test
+    void an_object_that_could_not_replay_the_calls_is_refused_by_name() {
+        class Stateful implements Replicated {
+            @Override
+            public void save(OutputStream out) {}
+
+            @Override
+            public void load(InputStream in) {}
+        }
+        class Old extends Stateful implements Cents {
+            @Override
+            public void book(List<Long> amounts) {}
+        }
+        class Next extends Stateful implements Euros {
+            @Override
+            public void book(List<Double> amounts) {}
+        }
+        Cluster cluster = new Cluster(1);
+        try (Registration unused =
+                cluster.at(0).replicate(Cents.class, "books", new Old()).active()) {
+            cluster.settle();
+        }
+        cluster.settle();
+        cluster.at(0).replicate(Euros.class, "books", new Next()).active();
+
+        assertTrue(assertThrows(
+                        CompletionException.class,
+                        () -> cluster.settled(cluster.at(0).ready("books")))
+                .toString()
+                .contains("parameters of book("));
     }
 }

@@ -38,7 +38,13 @@ class ServicesContractTest extends AbstractionContract {
         String algorithm = random.chance(0.5) ? "active" : "hot-standby";
         byte[] bytes = ("v" + random.any()).getBytes(StandardCharsets.UTF_8);
         ServiceDescriptor descriptor = new ServiceDescriptor(
-                name, algorithm, "plain", random.chance(0.8), random.chance(0.5), List.of("java.lang.Runnable"));
+                name,
+                algorithm,
+                "plain",
+                random.chance(0.8),
+                random.chance(0.5),
+                List.of("java.lang.Runnable"),
+                Map.of());
         long generation = random.between(2, 12);
         return switch (random.below(10)) {
             case 0, 1, 2 ->

@@ -118,7 +118,9 @@ final class MemberProgram {
             case "free file descriptors" -> freeDescriptors();
             case "write large rows" -> writeLargeRows();
             case "delete large rows" ->
-                Outcome.of(database.drop(LARGE_TABLE)).join().toString();
+                Outcome.of(database.drop(LARGE_TABLE).thenCompose(database::compact))
+                        .join()
+                        .toString();
             default -> throw new IllegalArgumentException(command);
         };
     }

@@ -135,8 +135,7 @@ public abstract class AbstractionContract {
         List<String> heard = new ArrayList<>();
         TestedModel model = new TestedModel(factory(), settings());
         assumeTrue(register(model.api(), heard::add), "users of this model register nothing");
-        feed(model.begin(), log(17), 0);
-        List<String> inTheFirst = List.copyOf(heard);
+        feed(model.begin(), log(17).subList(0, 50), 0);
         model.end();
         heard.clear();
         TestedModel sponsor = new TestedModel(factory(), settings());
@@ -145,14 +144,8 @@ public abstract class AbstractionContract {
         model.begin().restore(sponsor.state());
         feed(model, log(17), 50);
 
-        assertFalse(inTheFirst.isEmpty(), "no callback after " + ENTRIES + " entries");
-        List<String> inTheSecond = List.copyOf(heard);
-        assertFalse(inTheSecond.isEmpty(), "no callback in the second incarnation");
-        assertEquals(
-                inTheFirst.subList(inTheFirst.size() - inTheSecond.size(), inTheFirst.size()),
-                inTheSecond,
-                "callbacks in the second incarnation, for the same entries");
-        assertEquals(fresh(sponsor.state()), inTheSecond, "as if it were the first");
+        assertFalse(heard.isEmpty(), "no callback in the second incarnation");
+        assertEquals(fresh(sponsor.state()), heard, "as if it were the first");
     }
 
     /** What is heard of the entries from 50 on in a first incarnation. */

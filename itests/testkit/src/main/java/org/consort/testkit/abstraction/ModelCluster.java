@@ -146,6 +146,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         old.settle();
         nodes.set(at, next);
         next.machine.viewChanged(next.entered);
+        old.takeRefused().forEach(next::submitUntilOrdered);
     }
 
     /** Ends all processes. They return as new incarnations, with nothing but the log. */

@@ -38,6 +38,7 @@ public class ModelNode<M extends StateMachine> extends RecordingContext {
     /** Fires the timers that are set, whatever their delay. */
     public void fireTimers() {
         takeAlarms().forEach(machine::alarm);
+        takeRefused().forEach(this::submitUntilOrdered);
     }
 
     /** Ends the incarnation, and stops the state machine. */

@@ -1,9 +1,11 @@
 package org.consort.testkit.abstraction;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consort.Delivery;
 import org.consort.Group;
@@ -27,6 +29,8 @@ public class RecordingContext implements StateMachineContext {
     private final List<CompletableFuture<Outcome<ByteBuffer>>> open = new ArrayList<>();
     private final List<Consumer<Outcome<Receipt>>> readers = new ArrayList<>();
     private boolean over;
+    private final List<ByteBuffer> refused = new ArrayList<>();
+    private long nanos;
 
     /** Creates the context of a machine in this group. */
     public RecordingContext(Group group) {
@@ -159,5 +163,39 @@ public class RecordingContext implements StateMachineContext {
     @Override
     public boolean eject(MemberId member, String why) {
         return ejected.add(member);
+    }
+
+    @Override
+    public void submitUntilOrdered(ByteBuffer payload) {
+        ByteBuffer copy = ByteBuffer.allocate(payload.remaining())
+                .put(payload.duplicate())
+                .flip();
+        var unused = submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.NotExecuted) {
+                refused.add(copy);
+            }
+        });
+    }
+
+    /** Returns and forgets the entries of {@link #submitUntilOrdered} that have to be submitted again. */
+    public List<ByteBuffer> takeRefused() {
+        List<ByteBuffer> taken = List.copyOf(refused);
+        refused.clear();
+        return taken;
+    }
+
+    /** Advances both clocks, which start at 0 and otherwise stand still. */
+    public void advanceClocks(Duration time) {
+        nanos += time.toNanos();
+    }
+
+    @Override
+    public long nanoTime() {
+        return nanos;
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(nanos);
     }
 }

@@ -1,8 +1,10 @@
 package org.consort.testkit.abstraction;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consort.Delivery;
 import org.consort.Force;
@@ -129,5 +131,15 @@ public final class StubGroup implements Group {
     @Override
     public CompletableFuture<Void> leave() {
         return new CompletableFuture<>();
+    }
+
+    @Override
+    public boolean isOperator(String member) {
+        return true;
+    }
+
+    @Override
+    public Registration delayLeave(Consumer<Duration> onLeave) {
+        return () -> {};
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.consort.View;
 import org.consort.host.wire.CrashReport;
 
@@ -15,10 +16,13 @@ import org.consort.host.wire.CrashReport;
 public final class RecoveryNotes {
 
     private static final int REPORTS_LIMIT = 4;
+    /** An hour, in the unit of line IDs. */
+    private static final long LINE_MARGIN = 3_600_000L << Short.SIZE;
 
     private final Deque<CrashReport> reports = new ArrayDeque<>();
     private final Map<String, Long> tried = new HashMap<>();
     private long latestIncarnation;
+    private long lastLine;
     private volatile boolean setAside;
     private volatile boolean lastViewUnreadable;
     private volatile Set<String> others = Set.of();
@@ -36,6 +40,23 @@ public final class RecoveryNotes {
     /** The next incarnation has to be greater than this one, whatever the clock says. */
     public void noteIncarnation(long incarnation) {
         latestIncarnation = Math.max(latestIncarnation, incarnation);
+    }
+
+    /** This node's files say that an incarnation was in this line last. A line from far beyond its time was drawn at random. */
+    public void noteLine(long line, long incarnation) {
+        boolean isPlausible = View.startMillis(line) - View.startMillis(incarnation) < TimeUnit.DAYS.toMillis(30);
+        lastLine = isPlausible ? line : 0;
+    }
+
+    /**
+     * The line of a group that this node founds. Fencing tokens start from a line's time. So if the clock was set back to before the last line, the
+     * new one begins well after that line.
+     */
+    public long foundingLine(long timeBasedId) {
+        long behindMillis = View.startMillis(lastLine) - View.startMillis(timeBasedId);
+        return behindMillis <= 0
+                ? timeBasedId
+                : View.siblingLine(0, timeBasedId + (behindMillis << Short.SIZE) + LINE_MARGIN);
     }
 
     /** The greatest incarnation of this node that others, or its files, know of. */

@@ -137,6 +137,10 @@ public final class LogApplier {
 
     private void enter(View next) {
         view = Optional.of(next);
+        if (next.contains(self)) {
+            // The group may have lost entries, and then uses their indexes again.
+            listeners.receivedUpTo(lastIndex);
+        }
         for (int level = 0; level < filters.length; level++) {
             filters[level].retain(next);
             reassemblers[level].retain(next);
@@ -167,6 +171,9 @@ public final class LogApplier {
         }
         if (atomic) {
             lastIndex += block.entries();
+            if (!listeners.haveReceived(lastIndex)) {
+                listeners.receivedUpTo(lastIndex);
+            }
             lineage.ordered(block.origin(), seq, block.entries());
         }
     }
@@ -229,7 +236,7 @@ public final class LogApplier {
         switch (kind) {
             case Entries.MESSAGE -> {
                 if (isMessage(target)) {
-                    List<GroupListener> to = listeners.now();
+                    List<GroupListener> to = listenersOf(block, index);
                     if (isFirstWithId(target, entry.at(index, block.slab(), payload, length), delivery)
                             && !to.isEmpty()) {
                         delivery.message(block, to, done, at);
@@ -247,6 +254,11 @@ public final class LogApplier {
             }
             default -> counters.add(Count.ENTRIES_UNKNOWN_TARGET);
         }
+    }
+
+    /** A node that recovers replays its log from a snapshot. Its listeners must not get those messages again. */
+    private List<GroupListener> listenersOf(Block block, long index) {
+        return block.level() == Delivery.ATOMIC && listeners.haveReceived(index) ? List.of() : listeners.now();
     }
 
     private static boolean isMessage(int target) {
@@ -306,7 +318,7 @@ public final class LogApplier {
         }
         Slab message = whole.get();
         if (isMessage(target)) {
-            List<GroupListener> to = listeners.now();
+            List<GroupListener> to = listenersOf(block, index);
             LogEntry shown = entry.at(index, message, 0, message.bytes().capacity());
             if (isFirstWithId(target, shown, delivery) && !to.isEmpty()) {
                 delivery.large(to, done, message.bytes().array(), target == Entries.ONCE_TARGET);

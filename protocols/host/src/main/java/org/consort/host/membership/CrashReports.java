@@ -179,6 +179,10 @@ public final class CrashReports implements MembershipListener {
                 last.report().number(),
                 last.addresses());
         context.notes().endedOnDisk(last.report());
+        // Under last-survivor, protocols draw lines that have no time.
+        if (context.settings().policy() != View.Policy.LAST_SURVIVOR) {
+            context.notes().noteLine(last.report().line(), before.incarnation());
+        }
         if (!context.self().succeeds(before)) {
             context.notes().noteIncarnation(before.incarnation());
             context.finish(End.RENEWED, "the clock of this node was set back since its last start");

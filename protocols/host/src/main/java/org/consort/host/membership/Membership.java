@@ -68,7 +68,7 @@ public final class Membership {
 
     /** Founds the group. */
     public void found() {
-        long line = context.environment().timeBasedId();
+        long line = context.notes().foundingLine(context.environment().timeBasedId());
         View view = new View(
                 line,
                 1,

@@ -73,7 +73,7 @@ public final class MemberModels {
 
     /** Creates the context for the state machine that serves this slot from now on. */
     public ModelContext newContext(int slot, int target) {
-        ModelContext made = new ModelContext(context, group, submissions, reads, votes, timers, slot, target);
+        ModelContext made = new ModelContext(context, group, submissions, reads, votes, this, slot, target);
         contexts.put(slot, made);
         return made;
     }
@@ -81,6 +81,10 @@ public final class MemberModels {
     /** The context of the state machine that serves this slot. */
     public ModelContext context(int slot) {
         return Objects.requireNonNull(contexts.get(slot));
+    }
+
+    long appliedIndex() {
+        return applier.lastIndex();
     }
 
     public TimerQueue timers() {

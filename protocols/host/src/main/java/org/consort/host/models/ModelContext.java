@@ -14,7 +14,6 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.ordering.LinearizableReads;
 import org.consort.host.ordering.VoteAnswers;
-import org.consort.host.runtime.TimerQueue;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
 import org.consort.spi.model.StateMachineContext;
@@ -23,12 +22,14 @@ import org.consort.spi.protocol.Tally;
 /** A state machine's access to the host, for one incarnation of the member. */
 public final class ModelContext implements StateMachineContext {
 
+    private static final long RETRY_NANOS = 100_000_000L;
+
     private final MemberContext context;
     private final Group group;
     private final SubmissionQueue submissions;
     private final LinearizableReads reads;
     private final VoteAnswers votes;
-    private final TimerQueue timers;
+    private final MemberModels models;
     private final int slot;
     private final int target;
     private volatile Optional<Outcome.NotExecuted<?>> refusal = Optional.empty();
@@ -41,7 +42,7 @@ public final class ModelContext implements StateMachineContext {
             SubmissionQueue submissions,
             LinearizableReads reads,
             VoteAnswers votes,
-            TimerQueue timers,
+            MemberModels models,
             int slot,
             int target) {
         this.context = context;
@@ -49,7 +50,7 @@ public final class ModelContext implements StateMachineContext {
         this.submissions = submissions;
         this.reads = reads;
         this.votes = votes;
-        this.timers = timers;
+        this.models = models;
         this.slot = slot;
         this.target = target;
     }
@@ -88,6 +89,23 @@ public final class ModelContext implements StateMachineContext {
         } finally {
             entering.decrementAndGet();
         }
+    }
+
+    @Override
+    public void submitUntilOrdered(ByteBuffer payload) {
+        ByteBuffer copy = ByteBuffer.allocate(payload.remaining())
+                .put(payload.duplicate())
+                .flip();
+        var unused = submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.NotExecuted<?> refused
+                    && refused.reason().isRetryable()) {
+                // A member that has ended drops the task.
+                context.environment()
+                        .after(
+                                RETRY_NANOS,
+                                () -> context.execute(() -> models.context(slot).submitUntilOrdered(copy)));
+            }
+        });
     }
 
     @Override
@@ -135,8 +153,18 @@ public final class ModelContext implements StateMachineContext {
     }
 
     @Override
-    public boolean isOperator(MemberId member) {
-        return context.security().mayChange(member.name());
+    public long appliedIndex() {
+        return models.appliedIndex();
+    }
+
+    @Override
+    public long nanoTime() {
+        return context.now();
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return context.environment().wallClockMillis();
     }
 
     @Override
@@ -150,7 +178,7 @@ public final class ModelContext implements StateMachineContext {
 
     @Override
     public void callAfter(long delayNanos, long token) {
-        execute(() -> timers.add(context.now() + Math.max(0, delayNanos), slot, token));
+        execute(() -> models.timers().add(context.now() + Math.max(0, delayNanos), slot, token));
     }
 
     @Override

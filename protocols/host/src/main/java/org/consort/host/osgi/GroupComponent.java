@@ -48,7 +48,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupComponent.class);
     private static final String GROUP_PROPERTY = "consort.group";
-    private static final long LEAVE_SECONDS = 6;
+
     private static final long REPLACE_SECONDS = 8;
 
     private final BundleContext bundles;
@@ -313,7 +313,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
     private void leaveAndWait(Group group) {
         CompletableFuture<Void> left = group.leave();
         try {
-            Blocking.get(left, LEAVE_SECONDS, TimeUnit.SECONDS);
+            Blocking.get(left, ConsortNode.leaveLimitNanos(group), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

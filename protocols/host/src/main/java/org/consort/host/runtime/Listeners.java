@@ -21,6 +21,8 @@ public final class Listeners {
     private Optional<View> view = Optional.empty();
     private Optional<Group.State> state = Optional.empty();
     private String stateWhy = "";
+    /** The log index up to which messages were delivered, by any incarnation. Group's thread. */
+    private long deliveredIndex;
 
     /** A registration. The same listener can have several. */
     private static final class Entry {
@@ -74,6 +76,16 @@ public final class Listeners {
     /** The current listeners that want messages: if there are none, no message is copied. */
     public List<GroupListener> now() {
         return ofMessages;
+    }
+
+    /** Whether the listeners were given the log's messages up to this index. Group's thread. */
+    public boolean haveReceived(long index) {
+        return index <= deliveredIndex;
+    }
+
+    /** Group's thread. */
+    public void receivedUpTo(long index) {
+        deliveredIndex = index;
     }
 
     /** Calls all listeners. On the callback thread. */

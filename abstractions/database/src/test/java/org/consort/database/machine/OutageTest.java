@@ -1,0 +1,108 @@
+package org.consort.database.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import org.consort.database.Key;
+import org.consort.database.Transaction;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A row and a lease live for 100 s. The cluster compares the members' states after each entry. */
+class OutageTest {
+
+    private static final Duration LIFE = Duration.ofSeconds(100);
+
+    private final Cluster cluster = new Cluster(3);
+
+    @BeforeEach
+    void write() {
+        cluster.settled(cluster.at(0).create("t"));
+        cluster.settled(cluster.at(0).grantLease("t", LIFE));
+        put("old", LIFE);
+    }
+
+    private void put(String key, Duration life) {
+        cluster.settled(cluster.at(0)
+                .submit(Transaction.builder()
+                        .put("t", Key.of(key), new byte[Long.BYTES], life)
+                        .build()));
+    }
+
+    private boolean has(String key) {
+        return cluster.at(0).get("t", Key.of(key)).isPresent();
+    }
+
+    private void advanceClocks(int... seconds) {
+        for (int i = 0; i < seconds.length; i++) {
+            cluster.nodes.get(i).advanceClocks(Duration.ofSeconds(seconds[i]));
+        }
+    }
+
+    private void assertExpiresInASecond(String key) {
+        cluster.tick(10);
+        assertTrue(has(key), "it has expired early");
+        cluster.tick(6);
+        assertFalse(has(key));
+    }
+
+    @Test
+    void after_a_recovery_rows_age_by_the_shortest_outage_and_leases_do_not() {
+        cluster.restart();
+        advanceClocks(5000, 99, 120);
+        put("new", Duration.ofSeconds(5));
+        cluster.join();
+
+        assertExpiresInASecond("old");
+        assertTrue(has("new"));
+        assertEquals(1, cluster.settled(cluster.at(0).leases("t")).size());
+    }
+
+    @Test
+    void a_member_that_dies_before_it_reports_is_not_awaited() {
+        cluster.restart();
+        advanceClocks(200, 200, 0);
+        cluster.crash(2);
+        cluster.tick(1);
+
+        assertFalse(has("old"));
+    }
+
+    @Test
+    void the_times_for_which_the_group_was_blocked_add_up_and_survive_an_update_of_the_row() {
+        advanceClocks(50, 50, 50);
+        put("new", LIFE);
+        cluster.tick(1);
+        advanceClocks(49, 49, 49);
+        cluster.tick(1);
+        cluster.settled(cluster.at(0)
+                .submit(Transaction.builder().add("t", Key.of("old"), 1).build()));
+
+        assertExpiresInASecond("old");
+        assertTrue(has("new"));
+    }
+
+    @Test
+    void the_pause_of_one_member_is_no_outage() {
+        advanceClocks(0, 200, 0);
+        cluster.tick(1);
+        cluster.crash(0);
+        cluster.tick(3);
+
+        assertTrue(has("old"));
+    }
+
+    @Test
+    void a_slow_clock_that_does_not_return_makes_no_outage() {
+        advanceClocks(0, 7200, 7200);
+        cluster.tick(10);
+        cluster.restart();
+        advanceClocks(0, 7201, 7201);
+        cluster.crash(0);
+        cluster.tick(1);
+
+        assertTrue(has("old"));
+    }
+}

@@ -1,0 +1,68 @@
+package org.consort.models.encoding;
+
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.consort.spi.Utf8;
+import org.consort.spi.replication.TypeArguments;
+
+/** A hash of the structure of a type: the names and types of all parts that it contains. Their order and the names of records don't count. */
+final class Fingerprint {
+
+    private final CRC32C hash = new CRC32C();
+    private final List<Type> records = new ArrayList<>();
+
+    private Fingerprint() {}
+
+    static int of(List<Type> types) {
+        Fingerprint fingerprint = new Fingerprint();
+        types.forEach(fingerprint::add);
+        return (int) fingerprint.hash.getValue();
+    }
+
+    private void add(Type type) {
+        if (type instanceof GenericArrayType array) {
+            add("[]");
+            add(array.getGenericComponentType());
+        } else if (!(type instanceof Class || type instanceof ParameterizedType)) {
+            add(TypeArguments.of(type).resolve(type));
+        } else {
+            add(type, TypeArguments.raw(type));
+        }
+    }
+
+    private void add(Type type, Class<?> raw) {
+        if (raw.isArray()) {
+            add("[]");
+            add(raw.getComponentType());
+        } else if (records.contains(type)) {
+            add("#" + records.indexOf(type));
+        } else if (Struct.isStruct(raw)) {
+            records.add(type);
+            add("{");
+            new Struct(type)
+                    .parts().stream()
+                            .sorted(Comparator.comparing(Struct.Part::name))
+                            .forEach(part -> {
+                                add(part.name());
+                                add(part.type());
+                            });
+            add("}");
+        } else {
+            // Constants are stored by name.
+            add(raw.isEnum() ? "enum" : raw.getName());
+            if (type instanceof ParameterizedType generic) {
+                Arrays.stream(generic.getActualTypeArguments()).forEach(this::add);
+            }
+        }
+    }
+
+    private void add(String word) {
+        hash.update(Utf8.encode(word + " "));
+    }
+}

@@ -1,0 +1,143 @@
+package org.consort.objects;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the application's listeners, which may block. It keeps to its usual number of threads while calls end. If hardly any ends, the
+ * running ones may hang, or wait for queued ones. Then it adds threads, up to {@value #MOST_THREADS}. Thread-safe.
+ */
+final class ListenerPool {
+
+    static final int THREADS = 64;
+    static final int MOST_THREADS = 2048;
+    /** Fewer calls than this between two checks are a stall. */
+    static final int LEAST_CALLS = 16;
+
+    static final ListenerPool EVENTS = new ListenerPool("consort-objects-listener", THREADS);
+    /** A holder must learn of its loss even if other listeners are busy. */
+    static final ListenerPool LOSSES = new ListenerPool("consort-objects-loss", MOST_THREADS);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerPool.class);
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final int usualThreads;
+    private final Executor threads;
+    private final Consumer<Runnable> timer;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger workers = new AtomicInteger();
+    private final AtomicLong ended = new AtomicLong();
+    private final AtomicBoolean isWatching = new AtomicBoolean();
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    private ListenerPool(String name, int usualThreads) {
+        this(
+                usualThreads,
+                Executors.newCachedThreadPool(task -> Threads.daemon(name, task)),
+                check -> Threads.schedule(CHECK_NANOS, check));
+    }
+
+    /** @param timer runs a task when the next check is due */
+    ListenerPool(int usualThreads, Executor threads, Consumer<Runnable> timer) {
+        this.usualThreads = usualThreads;
+        this.threads = threads;
+        this.timer = timer;
+    }
+
+    /** Runs application code here, and logs what it throws. */
+    static void call(Runnable listener) {
+        try {
+            // The previous listener may have left its thread interrupted.
+            Thread.interrupted();
+            listener.run();
+        } catch (Throwable e) {
+            LOG.error("CONSORT-O101 a listener of a distributed object failed; it still gets later events", e);
+        }
+    }
+
+    void execute(Runnable task) {
+        tasks.add(task);
+        serveQueue();
+    }
+
+    /** Whether a task with more work should give up its thread. */
+    boolean isContended() {
+        return workers.get() >= usualThreads && !tasks.isEmpty();
+    }
+
+    /** Returns a trigger that runs a task on one thread at a time. Triggers during a run cause one more run. */
+    Runnable serial(Runnable task) {
+        AtomicLong triggers = new AtomicLong();
+        return () -> {
+            if (triggers.getAndIncrement() == 0) {
+                execute(() -> runSerially(task, triggers));
+            }
+        };
+    }
+
+    private void runSerially(Runnable task, AtomicLong triggers) {
+        long seen = triggers.get();
+        call(task);
+        if (triggers.addAndGet(-seen) > 0) {
+            // This worker takes it, unless it takes another task and blocks there.
+            tasks.add(() -> runSerially(task, triggers));
+            watch();
+        }
+    }
+
+    private void serveQueue() {
+        if (!tasks.isEmpty() && !addWorker(usualThreads)) {
+            watch();
+        }
+    }
+
+    private boolean addWorker(int limit) {
+        if (workers.getAndUpdate(count -> count < limit ? count + 1 : count) >= limit) {
+            return false;
+        }
+        try {
+            threads.execute(this::work);
+            return true;
+        } catch (OutOfMemoryError noThread) {
+            workers.decrementAndGet();
+            return false;
+        }
+    }
+
+    private void work() {
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            call(task);
+            ended.incrementAndGet();
+        }
+        workers.decrementAndGet();
+        serveQueue();
+    }
+
+    private void watch() {
+        if (isWatching.compareAndSet(false, true)) {
+            long before = ended.get();
+            timer.accept(() -> check(before));
+        }
+    }
+
+    private void check(long endedBefore) {
+        for (int i = 0; i < THREADS / 2 && ended.get() - endedBefore < LEAST_CALLS && !tasks.isEmpty(); i++) {
+            if (!addWorker(MOST_THREADS) && !hasWarned.getAndSet(true)) {
+                LOG.warn(
+                        "CONSORT-O107 {} listeners of distributed objects are blocked, and the others wait for a thread",
+                        workers.get());
+            }
+        }
+        isWatching.set(false);
+        serveQueue();
+    }
+}

@@ -1,0 +1,57 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The test decides when threads and the timer run. A thread that does not run is like one whose listener blocks. */
+class ListenerPoolTest {
+
+    private final List<Runnable> threads = new ArrayList<>();
+    private final Deque<Runnable> timers = new ArrayDeque<>();
+    private final ListenerPool pool = new ListenerPool(ListenerPool.THREADS, threads::add, timers::add);
+
+    @Test
+    void it_does_not_grow_while_listeners_return() {
+        for (int check = 0; check < 100; check++) {
+            IntStream.range(0, ListenerPool.LEAST_CALLS).forEach(i -> pool.execute(() -> {}));
+            pool.execute(() -> timers.remove().run());
+        }
+
+        threads.get(0).run();
+
+        assertEquals(ListenerPool.THREADS, threads.size());
+    }
+
+    @Test
+    void it_grows_up_to_its_limit_while_none_returns() {
+        IntStream.range(0, 10_000).forEach(i -> pool.execute(() -> {}));
+
+        IntStream.range(0, 1000).forEach(i -> timers.remove().run());
+
+        assertEquals(ListenerPool.MOST_THREADS, threads.size());
+    }
+
+    @Test
+    void a_listener_that_always_has_more_to_do_lets_others_run() {
+        List<String> calls = new ArrayList<>();
+        List<Runnable> trigger = new ArrayList<>();
+        trigger.add(pool.serial(() -> {
+            calls.add("busy");
+            if (calls.size() < 3) {
+                trigger.get(0).run();
+            }
+        }));
+        trigger.get(0).run();
+        pool.execute(() -> calls.add("other"));
+
+        threads.get(0).run();
+
+        assertEquals(List.of("busy", "other", "busy"), calls);
+    }
+}

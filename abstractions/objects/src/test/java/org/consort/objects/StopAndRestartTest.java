@@ -1,0 +1,147 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Node;
+import org.consort.NodeSettings;
+import org.consort.NotExecutedException;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StopAndRestartTest {
+
+    @RegisterExtension
+    final ConsortExtension consort =
+            ConsortExtension.withMembers(2).settings(settings -> settings.with("leave.grace.ms", "3000"));
+
+    @Test
+    void a_leader_finishes_its_step_before_its_node_leaves() throws InterruptedException {
+        Group group = consort.group("a");
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        LeaderElection.of(group, "e").run(lease -> {
+            try {
+                events.add("a leads");
+                new CountDownLatch(1).await();
+            } finally {
+                DistributedMap.of(group, "m", String.class, String.class)
+                        .fencedBy(lease)
+                        .put("last", "step");
+                events.add("a stops");
+            }
+        });
+        assertEquals("a leads", Caller.next(events));
+        LeaderElection.of(consort.group("b"), "e").run(lease -> events.add("b leads"));
+
+        consort.stop("a");
+
+        assertEquals(List.of("a stops", "b leads"), List.of(Caller.next(events), Caller.next(events)));
+    }
+
+    @Test
+    void a_leaving_node_grants_nothing_new_and_tells_a_holder_before_it_goes() {
+        Group group = consort.group("a");
+        DistributedLock lock = DistributedLock.of(group, "x");
+        lock.lock();
+        CompletableFuture<Boolean> wasFreeAtLoss = new CompletableFuture<>();
+        lock.lease()
+                .onLost(why -> wasFreeAtLoss.complete(
+                        DistributedLock.of(consort.group("b"), "x").tryLock()));
+
+        CompletableFuture<Void> left = group.leave();
+
+        assertThrows(NotExecutedException.class, DistributedLock.of(group, "y")::lock);
+        assertFalse(wasFreeAtLoss.join());
+        left.join();
+        assertThrows(LockLostException.class, lock::unlock);
+    }
+
+    @Test
+    void tokens_and_ids_keep_rising_when_the_group_is_founded_again() {
+        IntStream.range(0, 20).forEach(i -> nextToken());
+        long token = nextToken();
+        long id = IdGenerator.of(consort.group("a"), "n").next();
+        consort.stop("b");
+        consort.stop("a");
+        consort.start("a");
+        consort.start("b");
+
+        assertTrue(nextToken() > token);
+        assertTrue(IdGenerator.of(consort.group("a"), "n").next() > id);
+    }
+
+    private long nextToken() {
+        DistributedLock lock = DistributedLock.of(consort.group("a"), "x");
+        lock.lock();
+        long token = lock.fencingToken();
+        lock.unlock();
+        return token;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "there is no SIGTERM")
+    void sigterm_is_a_graceful_leave_unless_the_hook_is_off(boolean hasHook, @TempDir Path data) throws IOException {
+        Process child = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dconsort.data=" + data,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Leader.class.getName(),
+                        String.valueOf(hasHook))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try (BufferedReader output = child.inputReader()) {
+            assertEquals("leads", output.readLine());
+            child.toHandle().destroy();
+
+            assertEquals(
+                    hasHook ? List.of("stops while ACTIVE") : List.of(),
+                    output.lines().toList());
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+
+    static final class Leader {
+
+        private Leader() {}
+
+        public static void main(String[] arguments) throws IOException {
+            Group group = Node.start(NodeSettings.named("n")
+                            .shutdownHook(Boolean.parseBoolean(arguments[0]))
+                            .with("tcp", "port", "0"))
+                    .join(GroupSettings.named("g"));
+            LeaderElection.of(group, "e").run(lease -> {
+                try {
+                    System.out.println("leads");
+                    new CountDownLatch(1).await();
+                } finally {
+                    System.out.println("stops while " + group.state());
+                }
+            });
+            System.in.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+}

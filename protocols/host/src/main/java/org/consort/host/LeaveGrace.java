@@ -1,0 +1,88 @@
+package org.consort.host;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.host.runtime.Environment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The first phase of a graceful leave, in which the application ends its work. See {@link org.consort.Group#delayLeave}. Thread-safe. */
+final class LeaveGrace {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaveGrace.class);
+
+    private final String group;
+    private final Environment environment;
+    private final Duration limit;
+    private final Map<Object, Consumer<Duration>> delays = new ConcurrentHashMap<>();
+    private final AtomicBoolean hasBegun = new AtomicBoolean();
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    LeaveGrace(String group, Environment environment, Duration limit) {
+        this.group = group;
+        this.environment = environment;
+        this.limit = limit;
+    }
+
+    Registration delay(Consumer<Duration> onLeave) {
+        Object key = new Object();
+        Registration registration = () -> {
+            delays.remove(key);
+            endIfIdle();
+        };
+        // In this order, either this call sees the leave, or the leave sees this call.
+        delays.put(key, requireNonNull(onLeave, "onLeave"));
+        if (hasBegun.get()) {
+            registration.close();
+            throw new NotExecutedException(
+                    Outcome.Reason.NOT_A_MEMBER,
+                    "this node is leaving group '" + group + "', so it starts no more work");
+        }
+        return registration;
+    }
+
+    /** Begins the phase, unless it has begun. The future completes at its end. */
+    CompletableFuture<Void> begin() {
+        if (hasBegun.compareAndSet(false, true)) {
+            delays.values().forEach(this::call);
+            endIfIdle();
+            if (!over.isDone()) {
+                environment.after(limit.toNanos(), this::timeOut);
+            }
+        }
+        return over;
+    }
+
+    private void call(Consumer<Duration> onLeave) {
+        try {
+            onLeave.accept(limit);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("CONSORT-H102 a group listener failed; the group continues", e);
+        }
+    }
+
+    private void endIfIdle() {
+        // isEmpty is only an estimate while other threads change the map.
+        if (hasBegun.get() && !delays.keySet().iterator().hasNext()) {
+            over.complete(null);
+        }
+    }
+
+    private void timeOut() {
+        if (over.complete(null)) {
+            LOG.warn(
+                    "CONSORT-H118 group={} this node leaves although the application still leads or holds locks after leave.grace.ms={}",
+                    group,
+                    limit.toMillis());
+        }
+    }
+}
