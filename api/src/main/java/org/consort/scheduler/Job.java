@@ -56,12 +56,13 @@ public record Job(
      *
      * @param number 1 for the first
      * @param member the member that runs it, or ran it
-     * @param token a fencing token: the index of the entry that assigned the job to the member, greater than that of any earlier attempt.
+     * @param index of the log entry that assigned the job to the member
+     * @param token a fencing token, {@linkplain org.consort.database.Database#tokenBase greater} than that of any earlier attempt.
      *     The command gets it in the environment variable {@code CONSORT_TOKEN}
      * @param started time of its start, by the clock of that member
      * @param cancelled whether its cancellation was requested
      */
-    public record Attempt(int number, MemberId member, long token, Instant started, boolean cancelled) {}
+    public record Attempt(int number, MemberId member, long index, long token, Instant started, boolean cancelled) {}
 
     /** The id of the job. */
     public String id() {

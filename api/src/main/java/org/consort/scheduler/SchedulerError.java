@@ -9,5 +9,7 @@ public enum SchedulerError implements ErrorCode {
     /** Another job has this id. */
     ID_TAKEN,
     /** Too many jobs are stored. Try again later. */
-    FULL
+    FULL,
+    /** This member is not in {@code security.operators}. */
+    NOT_ALLOWED
 }

@@ -45,7 +45,16 @@ final class JobLifecycle {
                 job.spec(),
                 job.index() == THIS_ENTRY ? index : job.index(),
                 job.state(),
-                job.attempt().map(last -> last.token() == THIS_ENTRY ? attempt(last, index, last.cancelled()) : last),
+                job.attempt()
+                        .map(last -> last.index() == THIS_ENTRY
+                                ? new Attempt(
+                                        last.number(),
+                                        last.member(),
+                                        index,
+                                        last.token() + index,
+                                        last.started(),
+                                        last.cancelled())
+                                : last),
                 job.submitted(),
                 job.ended(),
                 job.exitCode(),
@@ -53,9 +62,9 @@ final class JobLifecycle {
     }
 
     /** A member has taken the job. */
-    static Job begun(Job job, MemberId by, Instant now) {
+    static Job begun(Job job, MemberId by, long tokenBase, Instant now) {
         int number = job.attempt().map(Attempt::number).orElse(0) + 1;
-        return with(job, RUNNING, new Attempt(number, by, THIS_ENTRY, now, false), "");
+        return with(job, RUNNING, new Attempt(number, by, THIS_ENTRY, tokenBase, now, false), "");
     }
 
     /** The command and all its processes have ended. */
@@ -87,7 +96,11 @@ final class JobLifecycle {
             return job;
         }
         Attempt last = job.attempt().orElseThrow();
-        return with(job, RUNNING, attempt(last, last.token(), true), "is being cancelled");
+        return with(
+                job,
+                RUNNING,
+                new Attempt(last.number(), last.member(), last.index(), last.token(), last.started(), true),
+                "is being cancelled");
     }
 
     static Job lost(Job job, String because, Instant now) {
@@ -107,11 +120,13 @@ final class JobLifecycle {
         boolean isBack = view.member(last.member().name())
                 .filter(now -> now.id().succeeds(last.member()))
                 .isPresent();
-        return isBack || view.index() > last.token() && !view.contains(last.member());
+        return isBack || view.index() > last.index() && !view.contains(last.member());
     }
 
-    private static Attempt attempt(Attempt same, long token, boolean cancelled) {
-        return new Attempt(same.number(), same.member(), token, same.started(), cancelled);
+    static boolean mayStartAgain(Job job) {
+        return !job.state().isFinal()
+                && !isCancelled(job)
+                && job.attempt().map(Attempt::number).orElse(0) < job.spec().attempts();
     }
 
     static boolean isCancelled(Job job) {

@@ -19,6 +19,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.View;
@@ -56,6 +57,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final UnprotectedWrites unprotected;
     private final ScheduledExecutorService thread;
     private final AtomicBoolean awake = new AtomicBoolean();
+    /** Completes when no job runs here any more, or ever will. */
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
     private volatile Capacity capacity;
 
     private final JobBoard board = new JobBoard();
@@ -83,6 +87,20 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 },
                 new ThreadPoolExecutor.DiscardPolicy());
         var unused = thread.scheduleWithFixedDelay(this::wake, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        stopBeforeLeaving();
+    }
+
+    /** Other members start this member's jobs again as soon as it has left. */
+    private void stopBeforeLeaving() {
+        Runnable stop = () -> thread.execute(() -> {
+            dismiss();
+            stopped.complete(null);
+        });
+        try {
+            var unused = stopped.thenRun(group.delayLeave(limit -> stop.run())::close);
+        } catch (NotExecutedException isLeaving) {
+            stop.run();
+        }
     }
 
     /** Changes how many jobs run at once. Running jobs continue. */
@@ -131,6 +149,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 awake.set(false);
                 try {
                     look();
+                } catch (NotExecutedException e) {
+                    LOG.debug("group={} the database can't be read now; the next check tries again", group.name(), e);
                 } catch (RuntimeException e) {
                     // The next check tries again. The jobs are safe in the table.
                     LOG.error("group={} the scheduler failed to process its jobs", group.name(), e);
@@ -151,7 +171,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     private void look() {
-        boolean isIn = group.state() == Group.State.ACTIVE || group.state() == Group.State.BLOCKED;
+        boolean isIn =
+                !stopped.isDone() && (group.state() == Group.State.ACTIVE || group.state() == Group.State.BLOCKED);
         if (!group.self().equals(incarnation) || !isIn && !slots.isEmpty()) {
             dismiss();
         }
@@ -264,9 +285,30 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             }
         }
         boolean isFree = !refused && slots.size() < capacity.slots() && !slots.containsKey(job.id());
-        if (isFree && !asked.contains(queued.revision()) && job.spec().target().allows(self)) {
+        if (isFree
+                && !asked.contains(queued.revision())
+                && job.spec().target().allows(self)
+                && isFromOperator(queued)) {
             take(queued);
         }
+    }
+
+    /** A job that this member refuses stays queued, since the setting is local. */
+    private boolean isFromOperator(VersionedJob queued) {
+        Optional<MemberId> submitter = table.submitter(queued.job().spec());
+        boolean isAllowed =
+                submitter.map(MemberId::name).filter(group::isOperator).isPresent();
+        if (!isAllowed && table.isLatest(queued)) {
+            asked.add(queued.revision());
+            LOG.warn(
+                    "group={} job={} does not run here: {}. Cancel it, and submit it at an operator",
+                    group.name(),
+                    queued.id(),
+                    submitter
+                            .map(by -> "its submitter '" + by.name() + "' is not in security.operators")
+                            .orElse("it was written without the scheduler"));
+        }
+        return isAllowed;
     }
 
     /**
@@ -274,7 +316,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
      * new revision of the job is the fencing token of the attempt.
      */
     private void take(VersionedJob queued) {
-        Job mine = JobLifecycle.begun(queued.job(), incarnation, JobTable.now());
+        Job mine = JobLifecycle.begun(queued.job(), incarnation, table.tokenBase(), JobTable.now());
         JobSlot slot = new JobSlot();
         slots.put(queued.id(), slot);
         var unused = change(queued, mine, Optional.empty())
@@ -301,6 +343,11 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                         reply -> {
                             if (reply.isRejected(DatabaseError.QUOTA)) {
                                 // The result is more important than the output, so it is written without.
+                                LOG.warn(
+                                        "group={} job={} its output is not kept: {}",
+                                        group.name(),
+                                        running.id(),
+                                        reply);
                                 change(running, end, Optional.empty());
                             }
                         },
@@ -339,8 +386,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     /** Returns the output so far of a job that runs at this member. */
     CompletableFuture<Optional<JobOutput>> output(String id) {
-        return CompletableFuture.supplyAsync(
+        CompletableFuture<Optional<JobOutput>> output = CompletableFuture.supplyAsync(
                 () -> Optional.ofNullable(slots.get(id)).flatMap(JobSlot::output), thread);
+        // A closed thread drops its tasks.
+        return CompletableFuture.anyOf(output, stopped).thenApply(first -> output.getNow(Optional.empty()));
     }
 
     /** Ends all jobs of this member. When it leaves the group, other members handle them; if it stays, the next scheduler at this node does. */
@@ -355,5 +404,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             Thread.currentThread().interrupt();
         }
         tree.kill();
+        stopped.complete(null);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.RejectedException;
@@ -41,6 +42,8 @@ final class JobTable {
 
     static final String JOBS = "scheduler.jobs";
     static final String OUTPUT = "scheduler.output";
+    /** The digest of each job that may still be started. Only its submitter writes this row, whereas any member may rewrite the job. */
+    static final String SUBMISSIONS = "scheduler.submissions";
 
     /** The maximum number of jobs, including finished ones. */
     private static final int MOST = 50_000;
@@ -59,7 +62,8 @@ final class JobTable {
             return CompletableFuture.completedFuture(this);
         }
         return Outcome.of(database.create(JOBS))
-                .thenCompose(jobs -> Outcome.of(database.create(OUTPUT)))
+                .thenCompose(jobs -> Outcome.of(database.create(SUBMISSIONS)))
+                .thenCompose(submissions -> Outcome.of(database.create(OUTPUT)))
                 .thenApply(output -> {
                     if (!isThere()) {
                         DatabaseOutcomes.orThrow(output);
@@ -73,8 +77,26 @@ final class JobTable {
         return database.revision();
     }
 
+    long tokenBase() {
+        return database.tokenBase();
+    }
+
+    /** Who has submitted exactly this job, as the log records it. Empty if nobody has, or if it must not be started again. */
+    Optional<MemberId> submitter(JobSpec spec) {
+        return database.get(SUBMISSIONS, Key.of(spec.id()))
+                .filter(row -> row.value().equals(ByteBuffer.wrap(JobText.digest(spec))))
+                .flatMap(Row::writer);
+    }
+
+    /** Whether this member's replica has no later version of a job. */
+    boolean isLatest(VersionedJob job) {
+        return database.get(JOBS, Key.of(job.id()))
+                .filter(row -> row.revision() == job.revision())
+                .isPresent();
+    }
+
     boolean isThere() {
-        return database.tables().keySet().containsAll(List.of(JOBS, OUTPUT));
+        return database.tables().keySet().containsAll(List.of(JOBS, SUBMISSIONS, OUTPUT));
     }
 
     /** Adds a job to the queue, unless it exists. */
@@ -89,6 +111,7 @@ final class JobTable {
             }
             refuseIfFull();
             spec.after().forEach(id -> hold(session, id));
+            session.put(SUBMISSIONS, Key.of(spec.id()), JobText.digest(spec));
             return write(session, JobLifecycle.submitted(spec, now()));
         });
     }
@@ -118,6 +141,9 @@ final class JobTable {
         return transact(session -> {
             Job job = job(session, id).orElseThrow(() -> missing(id));
             Job next = step.apply(job);
+            if (!JobLifecycle.mayStartAgain(next)) {
+                session.delete(SUBMISSIONS, Key.of(id));
+            }
             return next.equals(job) ? job : write(session, next);
         });
     }
@@ -127,6 +153,9 @@ final class JobTable {
         Key key = Key.of(was.id());
         Transaction.Builder all =
                 Transaction.builder().ifRevision(JOBS, key, was.revision()).put(JOBS, key, JobText.write(next));
+        if (!JobLifecycle.mayStartAgain(next)) {
+            all.delete(SUBMISSIONS, key);
+        }
         output.ifPresent(written -> all.put(OUTPUT, key, bytes(written)));
         return Outcome.of(database.submit(all.build()));
     }
@@ -136,7 +165,10 @@ final class JobTable {
         Transaction.Builder all = Transaction.builder();
         for (VersionedJob each : old) {
             Key key = Key.of(each.id());
-            all.ifRevision(JOBS, key, each.revision()).delete(JOBS, key).delete(OUTPUT, key);
+            all.ifRevision(JOBS, key, each.revision())
+                    .delete(JOBS, key)
+                    .delete(SUBMISSIONS, key)
+                    .delete(OUTPUT, key);
         }
         return Outcome.of(database.submit(all.build()));
     }
@@ -231,6 +263,7 @@ final class JobTable {
 
     private static Job write(TransactionContext session, Job job) {
         session.put(JOBS, Key.of(job.id()), JobText.write(job));
+
         return job;
     }
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.consort.MemberId;
 import org.consort.database.Row;
 import org.consort.scheduler.Job;
@@ -20,6 +23,7 @@ import org.consort.scheduler.Job.Attempt;
 import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
 
 /**
@@ -46,11 +50,26 @@ final class JobText {
             out.setProperty("attempt.member", attempt.member().name());
             out.setProperty(
                     "attempt.incarnation", String.valueOf(attempt.member().incarnation()));
+            out.setProperty("attempt.index", String.valueOf(attempt.index()));
             out.setProperty("attempt.token", String.valueOf(attempt.token()));
             out.setProperty("attempt.started", attempt.started().toString());
             out.setProperty("attempt.cancelled", String.valueOf(attempt.cancelled()));
         });
         return bytes(out);
+    }
+
+    /** The SHA-256 hash of everything that was submitted, except the id. */
+    static byte[] digest(JobSpec spec) {
+        Properties fields = new Properties();
+        writeSpec(fields, spec);
+        ByteWriter out = new ByteWriter();
+        new TreeSet<>(fields.stringPropertyNames())
+                .forEach(name -> out.putText(name).putText(fields.getProperty(name)));
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(out.toBytes());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
     }
 
     private static void writeSpec(Properties out, JobSpec spec) {
@@ -89,6 +108,9 @@ final class JobText {
                         ? OptionalInt.of((int) in.number("exit", 0, 0, Integer.MAX_VALUE))
                         : OptionalInt.empty(),
                 in.text("why", ""));
+        if (job.state() == Job.State.RUNNING && job.attempt().isEmpty()) {
+            throw new IllegalArgumentException("it is running without an attempt");
+        }
         return JobLifecycle.written(job, row.revision());
     }
 
@@ -96,6 +118,7 @@ final class JobText {
         return new Attempt(
                 (int) in.number("number", 1, 1, JobSpec.MAX_COUNT),
                 new MemberId(in.text("member", ""), in.number("incarnation", 0, Long.MIN_VALUE, ANY)),
+                in.number("index", 0, 0, ANY),
                 in.number("token", 0, 0, ANY),
                 instant(in, "started").orElse(Instant.EPOCH),
                 in.flag("cancelled", false));

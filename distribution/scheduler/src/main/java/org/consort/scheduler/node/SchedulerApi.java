@@ -13,6 +13,8 @@ import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
+import org.consort.scheduler.SchedulerError;
+import org.consort.spi.ValueFuture;
 
 /** The API for users. It writes submissions and cancellations to the table, where the {@link JobRunner} of each member finds them. */
 final class SchedulerApi implements Scheduler, AutoCloseable {
@@ -30,6 +32,12 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     @Override
     public CompletableFuture<Job> submit(JobSpec spec) {
+        // The members check this too. Here the submitter learns of it.
+        if (!group.isOperator(group.self().name())) {
+            return ValueFuture.failed(new Outcome.Rejected<>(
+                    SchedulerError.NOT_ALLOWED,
+                    "'" + group.self().name() + "' is not in security.operators: submit the job at a member that is"));
+        }
         return guarded(table.submit(spec));
     }
 

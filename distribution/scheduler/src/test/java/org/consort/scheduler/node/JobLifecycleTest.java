@@ -59,9 +59,9 @@ class JobLifecycleTest {
         assertEquals(QUEUED, queued.state());
         assertEquals(10, queued.index());
 
-        Job again = JobLifecycle.written(JobLifecycle.begun(queued, A, NOW), 40);
+        Job again = JobLifecycle.written(JobLifecycle.begun(queued, A, 1_000, NOW), 40);
         assertEquals(2, again.attempt().orElseThrow().number());
-        assertEquals(40, again.attempt().orElseThrow().token());
+        assertEquals(1_040, again.attempt().orElseThrow().token());
         assertEquals(LOST, JobLifecycle.deserted(again, NOW).state());
     }
 
@@ -93,7 +93,8 @@ class JobLifecycleTest {
         assertFalse(JobLifecycle.isDeserted(running, view(19, "b")), "a may have joined since");
         assertFalse(JobLifecycle.isDeserted(running, view(21, "a", "b")));
         assertTrue(JobLifecycle.isDeserted(running, view(21, "b")));
-        Job ofIncarnationBefore = JobLifecycle.written(JobLifecycle.begun(running, new MemberId("a", 6), NOW), 30);
+        Job ofIncarnationBefore =
+                JobLifecycle.written(JobLifecycle.begun(running, new MemberId("a", 6), 1_000, NOW), 30);
         assertTrue(JobLifecycle.isDeserted(ofIncarnationBefore, view(19, "a", "b")), "a has started a new incarnation");
     }
 
@@ -113,10 +114,10 @@ class JobLifecycleTest {
                 .after("x", "y")
                 .attempts(3);
         Job queued = JobLifecycle.written(JobLifecycle.submitted(spec, NOW), 10);
-        Job running = JobLifecycle.written(JobLifecycle.begun(queued, A, NOW), 20);
+        Job running = JobLifecycle.written(JobLifecycle.begun(queued, A, 1_000, NOW), 20);
 
         assertEquals(queued, read(JobLifecycle.submitted(spec, NOW), 10));
-        assertEquals(running, read(JobLifecycle.begun(queued, A, NOW), 20));
+        assertEquals(running, read(JobLifecycle.begun(queued, A, 1_000, NOW), 20));
         assertEquals(running, read(running, 99));
         Job ended = JobLifecycle.ended(JobLifecycle.cancelled(running, NOW), status(143), NOW);
         assertEquals(ended, read(ended, 99));
@@ -161,7 +162,7 @@ class JobLifecycleTest {
     }
 
     private static Job begun(Job job) {
-        return JobLifecycle.written(JobLifecycle.begun(JobLifecycle.written(job, 10), A, NOW), 20);
+        return JobLifecycle.written(JobLifecycle.begun(JobLifecycle.written(job, 10), A, 1_000, NOW), 20);
     }
 
     private static ExitStatus status(int code) {

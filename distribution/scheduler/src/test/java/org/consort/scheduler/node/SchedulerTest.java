@@ -79,7 +79,7 @@ class SchedulerTest {
         }
         Scheduler scheduler = members.at(0);
         Job queued = get(scheduler.submit(JobSpec.of("true").id("queued").attempts(2)));
-        Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), JobTable.now());
+        Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), 0, JobTable.now());
         get(Outcome.of(
                 members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged))));
 
@@ -94,6 +94,30 @@ class SchedulerTest {
         }
         get(scheduler.submit(JobSpec.of("true").id("later")));
         assertEquals(SUCCEEDED, get(scheduler.finished("later")).state());
+    }
+
+    @Test
+    void a_member_that_is_no_operator_can_neither_add_nor_alter_a_command() throws Exception {
+        members.close();
+        members = new TestMembers(folder, "a", NONE, NONE);
+        Scheduler operator = members.at(0);
+        JobTable intruder = new JobTable(members.group(1).get(Database.class));
+        assertTrue(get(Outcome.of(members.at(1).submit(JobSpec.of("true")))).isRejected(SchedulerError.NOT_ALLOWED));
+        get(intruder.submit(JobSpec.of("true").id("added")));
+        get(operator.submit(JobSpec.of("false").id("altered")));
+        get(intruder.change(
+                "altered", job -> JobLifecycle.submitted(JobSpec.of("true").id("altered"), JobTable.now())));
+        get(operator.submit(JobSpec.of("true").id("own")));
+
+        members.scheduler(0).resize(TWO);
+        assertEquals(SUCCEEDED, get(operator.finished("own")).state());
+        get(intruder.change("own", job -> JobLifecycle.submitted(job.spec(), JobTable.now())));
+        get(operator.submit(JobSpec.of("true").id("last")));
+        get(operator.finished("last"));
+
+        for (String id : List.of("added", "altered", "own")) {
+            assertEquals(Job.State.QUEUED, get(operator.job(id)).orElseThrow().state(), id);
+        }
     }
 
     @Test

@@ -18,6 +18,10 @@ final class TestMembers implements AutoCloseable {
     private final List<GroupScheduler> schedulers = new ArrayList<>();
 
     TestMembers(Path folder, Capacity... capacities) throws Exception {
+        this(folder, "", capacities);
+    }
+
+    TestMembers(Path folder, String operators, Capacity... capacities) throws Exception {
         Path secrets =
                 Files.writeString(Files.createTempFile(folder, "secrets", ""), "k1 = " + "0123456789abcdef".repeat(4));
         for (Capacity capacity : capacities) {
@@ -29,6 +33,7 @@ final class TestMembers implements AutoCloseable {
                     .seeds(seeds())
                     // On a busy machine, the first use of a cipher takes longer than the default allows.
                     .with("suspicion.timeout.ms", "20000")
+                    .with("security.operators", operators)
                     .with("security.secrets", secrets.toString()));
             groups.add(group);
             group.joined().join();
@@ -62,7 +67,7 @@ final class TestMembers implements AutoCloseable {
                 new GroupScheduler(groups.get(member), folder.resolve("again").toString(), capacity));
     }
 
-    /** Makes the member leave, without notice to its scheduler. */
+    /** Makes the member leave. */
     void leave(int member) {
         groups.get(member).leave().join();
     }
