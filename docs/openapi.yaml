@@ -1401,7 +1401,7 @@ components:
         index: { type: integer }
     Token:
       type: string
-      description: A fencing token, as EPOCH:INDEX. Later holders have greater tokens
+      description: A fencing token, as two numbers with a colon between them. Later holders have a greater second number
       pattern: "^[0-9]+:[0-9]+$"
     NumberType:
       enum: [long, byte, short, int, float, double]

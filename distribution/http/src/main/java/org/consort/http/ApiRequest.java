@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.consort.Group;
+import org.consort.ProtocolStack;
+import org.consort.StackChangeResult;
 import org.consort.feature.FeatureReader;
 import org.consort.spi.Role;
 
@@ -45,6 +47,7 @@ final class ApiRequest {
             AuditLog audit,
             Exchanges exchanges) {}
 
+    /** @throws Problem if the client does not have the route's role */
     ApiRequest(HttpServletRequest request, Routes.Found found, byte[] body, ServerContext serverContext) {
         this.request = request;
         this.route = found.route();
@@ -54,6 +57,7 @@ final class ApiRequest {
         this.deadlineNanos = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(serverContext.bounds().timeoutMillis());
         this.query = new Query(request.getQueryString(), route.query());
+        wantRole(route.role());
     }
 
     GroupTracker groups() {
@@ -137,10 +141,30 @@ final class ApiRequest {
     }
 
     /** Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see {@link #wantToken}. */
-    void wantRole(Role role) {
+    private void wantRole(Role role) {
         if (request.getRemoteUser() != null && !request.isUserInRole(role.label())) {
             throw AccessFilter.lacks(role);
         }
+    }
+
+    /** Changes the group's stack, if the client may. */
+    CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack) {
+        wantRole(Role.OPERATE);
+        if (!stack.security().isEmpty()) {
+            wantToken("changing the security level can expose the group or lock members out");
+        }
+        if (!stack.transport().isEmpty() && !group().stack().security().startsWith("encrypted")) {
+            wantToken("the group is not encrypted, and changing the transport can remove the protection of TLS");
+        }
+        if (isDurable(group().stack()) && !isDurable(stack)) {
+            wantToken("a stack in memory deletes the group's log");
+        }
+        return group().changeStack(stack);
+    }
+
+    private static boolean isDurable(ProtocolStack stack) {
+        return "durable"
+                .equalsIgnoreCase(stack.settings().getOrDefault("storage", "").strip());
     }
 
     /** A model of the group. */

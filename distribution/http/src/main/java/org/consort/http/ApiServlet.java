@@ -52,7 +52,6 @@ final class ApiServlet extends HttpServlet {
             Routes.Found found = routes.find(request.getMethod(), request.getRequestURI());
             if (streams.isFor(found.route(), request)) {
                 ApiRequest asked = new ApiRequest(request, found, NO_BODY, serverContext);
-                asked.wantRole(found.route().role());
                 streams.serve(asked, request, response);
             } else if (needsBody(found.route()) && BodyReader.hasBody(request)) {
                 Exchange exchange = exchanges.begin(request, response);
@@ -104,7 +103,6 @@ final class ApiServlet extends HttpServlet {
         }
         try {
             ApiRequest asked = new ApiRequest(request, found, body, serverContext);
-            asked.wantRole(route.role());
             return route.handler().response(asked);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -7,17 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.consort.Outcome;
 import org.consort.database.CommitResult;
-import org.consort.database.Database;
-import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
-import org.consort.database.TransactionStep;
 
 /** The database: tables, rows, transactions. */
 final class DatabaseHandlers {
@@ -43,9 +39,8 @@ final class DatabaseHandlers {
     private static ApiResponse tables(ApiRequest request) {
         return ApiResponse.of(Map.of(
                 "tables",
-                request.model(Database.class).tables().values().stream()
-                        .map(DatabaseHandlers::facts)
-                        .toList()));
+                new ClientDatabase(request)
+                        .tables().stream().map(DatabaseHandlers::facts).toList()));
     }
 
     private static Map<String, Object> facts(TableInfo info) {
@@ -59,9 +54,8 @@ final class DatabaseHandlers {
     }
 
     private static ApiResponse create(ApiRequest request) throws InterruptedException {
-        protect(request, request.variable("table"));
         long quota = request.fields().numberIf("quotaBytes").orElse(TableInfo.DEFAULT_QUOTA_BYTES);
-        Database database = request.model(Database.class);
+        ClientDatabase database = new ClientDatabase(request);
         return acked(Outcomes.done(request, () -> database.create(request.variable("table"), quota)));
     }
 
@@ -71,9 +65,8 @@ final class DatabaseHandlers {
 
     private static ApiResponse get(ApiRequest request) throws InterruptedException {
         Key key = key(request);
-        protect(request, request.variable("table"));
-        return reading(request, reading -> {
-            Row row = reading.get(request.variable("table"), key)
+        return new ClientDatabase(request).read(request.variable("table"), reading -> {
+            Row row = reading.get(key)
                     .orElseThrow(() -> new Problem(Problem.NOT_FOUND, "no-such-row", "no row '" + key + "'")
                             .with("revision", reading.revision()));
             return ApiResponse.of(facts(row));
@@ -86,9 +79,8 @@ final class DatabaseHandlers {
             throw Query.wrong("limit", "must be from 1 to " + MOST_ROWS);
         }
         KeyRange range = request.ask(() -> range(request.query()));
-        protect(request, request.variable("table"));
-        return reading(request, reading -> {
-            List<Row> rows = reading.scan(request.variable("table"), range, (int) limit);
+        return new ClientDatabase(request).read(request.variable("table"), reading -> {
+            List<Row> rows = reading.scan(range, (int) limit);
             Map<String, Object> facts = new LinkedHashMap<>();
             facts.put("revision", reading.revision());
             facts.put("rows", rows.stream().map(DatabaseHandlers::facts).toList());
@@ -109,28 +101,12 @@ final class DatabaseHandlers {
                 query.bytes("to").map(Key::of));
     }
 
-    /**
-     * Reads from one revision: this node's state for a local read or, for a linearizable one, a state with every write
-     * that was acknowledged before.
-     */
-    private static ApiResponse reading(ApiRequest request, Function<DatabaseSnapshot, ApiResponse> response)
-            throws InterruptedException {
-        Database database = request.model(Database.class);
-        DatabaseSnapshot opened = request.isLocal()
-                ? Outcomes.now(request, database::snapshot)
-                : Outcomes.done(request, database::linearizableSnapshot).value();
-        try (DatabaseSnapshot reading = opened) {
-            return Outcomes.now(request, () -> response.apply(reading));
-        }
-    }
-
     private static ApiResponse put(ApiRequest request) throws InterruptedException {
         Key key = key(request);
         Optional<Long> revision = request.query().number("revision");
         byte[] value = request.bytes();
-        Database database = request.model(Database.class);
+        ClientDatabase database = new ClientDatabase(request);
         String table = request.variable("table");
-        protectWrite(request, table);
         return acked(Outcomes.done(
                 request,
                 () -> revision.isPresent()
@@ -140,35 +116,8 @@ final class DatabaseHandlers {
 
     private static ApiResponse delete(ApiRequest request) throws InterruptedException {
         Key key = key(request);
-        Database database = request.model(Database.class);
-        protectWrite(request, request.variable("table"));
+        ClientDatabase database = new ClientDatabase(request);
         return acked(Outcomes.done(request, () -> database.delete(request.variable("table"), key)));
-    }
-
-    /**
-     * The scheduler's rows contain commands that members will run, and their environment variables, so access requires a token. So do locks, which stop it.
-     * So do the users of the etcd front end, and a table that has such users, whose permissions this API would bypass.
-     */
-    private static void protect(ApiRequest request, String table) {
-        if (table.startsWith("scheduler.")) {
-            request.wantToken(JobHandlers.COMMANDS);
-        } else if (table.startsWith("etcd.") || hasEtcdUsers(request, table)) {
-            request.wantToken("table '" + table + "' is protected by the users of the etcd front end");
-        }
-    }
-
-    private static boolean hasEtcdUsers(ApiRequest request, String table) {
-        Database database = request.model(Database.class);
-        return Outcomes.now(request, () -> database.get("etcd.auth", Key.of(table)))
-                .isPresent();
-    }
-
-    /** A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID twice. */
-    static void protectWrite(ApiRequest request, String table) {
-        protect(request, table);
-        if (table.startsWith("objects.")) {
-            request.wantToken("table '" + table + "' belongs to the locks, counters and queues of applications");
-        }
     }
 
     private static Key key(ApiRequest request) {
@@ -178,13 +127,7 @@ final class DatabaseHandlers {
 
     private static ApiResponse transact(ApiRequest request) throws InterruptedException {
         Transaction transaction = request.ask(() -> TransactionJson.transaction(request.fields()));
-        for (TransactionStep step : transaction.steps()) {
-            if (step instanceof TransactionStep.OnTable onTable) {
-                protectWrite(request, onTable.table());
-            }
-        }
-        Database database = request.model(Database.class);
-        Outcome.Done<CommitResult> done = Outcomes.done(request, () -> database.submit(transaction));
+        Outcome.Done<CommitResult> done = new ClientDatabase(request).commit(transaction);
         List<Object> rows = new ArrayList<>();
         done.value()
                 .rows()

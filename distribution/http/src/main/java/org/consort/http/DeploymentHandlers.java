@@ -14,7 +14,6 @@ import org.consort.feature.Deployment;
 import org.consort.feature.FeatureArchive;
 import org.consort.feature.FeatureChange;
 import org.consort.feature.FeatureError;
-import org.consort.feature.Features;
 import org.consort.spi.feature.DeploymentProgress;
 
 /**
@@ -49,48 +48,30 @@ final class DeploymentHandlers {
     }
 
     private ApiResponse upload(ApiRequest request) throws InterruptedException {
-        checkAccess(request);
+        ClientDeployer deployer = new ClientDeployer(request);
         boolean isUpdate =
                 request.choice("action", List.of("install", "update")).equals("update");
-        return respond(request, progress -> {
-            FeatureArchive archive = read(request, progress);
+        return respond(request, deployer, progress -> {
+            FeatureArchive archive = deployer.read(progress);
             return isUpdate ? FeatureChange.update(archive) : FeatureChange.install(archive);
         });
     }
 
     private ApiResponse remove(ApiRequest request) throws InterruptedException {
-        checkAccess(request);
-        return respond(request, progress -> FeatureChange.remove(request.variable("feature")));
+        ClientDeployer deployer = new ClientDeployer(request);
+        return respond(request, deployer, progress -> FeatureChange.remove(request.variable("feature")));
     }
 
-    /** A browser adds the token that its user once gave to the console. So no page may deploy, not even one of this server. */
-    private static void checkAccess(ApiRequest request) {
-        if (request.isFromPage()) {
-            throw new Problem(
-                    Problem.FORBIDDEN,
-                    "wrong-origin",
-                    "a web page is not allowed to deploy features: use 'consort feature' or another program");
-        }
-        request.wantToken("features run code as the container's user");
-    }
+    private ApiResponse respond(ApiRequest request, ClientDeployer deployer, ChangeSource source)
+            throws InterruptedException {
 
-    private static FeatureArchive read(ApiRequest request, Consumer<String> progress) {
-        try {
-            return request.featureReader().read(request.input(), progress);
-        } catch (IOException e) {
-            throw Problem.bad("wrong-feature", String.valueOf(e.getMessage()));
-        }
-    }
-
-    private ApiResponse respond(ApiRequest request, ChangeSource source) throws InterruptedException {
-        Features features = request.model(Features.class);
         if (request.choice("progress", FLAG).equals("false")) {
-            return ApiResponse.of(deploy(request, features, source, line -> {}));
+            return ApiResponse.of(deploy(request, deployer, source, line -> {}));
         }
         StreamedBody stream = response -> {
             Lines lines = new Lines(response);
             try {
-                lines.write(deploy(request, features, source, line -> lines.write(Map.of("progress", line))));
+                lines.write(deploy(request, deployer, source, line -> lines.write(Map.of("progress", line))));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 lines.write(abandoned().response().content());
@@ -105,7 +86,7 @@ final class DeploymentHandlers {
     }
 
     private Map<String, Object> deploy(
-            ApiRequest request, Features features, ChangeSource source, Consumer<String> lines)
+            ApiRequest request, ClientDeployer deployer, ChangeSource source, Consumer<String> lines)
             throws InterruptedException {
         String group = request.group().name();
         if (!busy.add(group)) {
@@ -117,7 +98,7 @@ final class DeploymentHandlers {
             request.audit("action=" + change.action() + " feature="
                     + change.archive().map(archive -> archive.definition().id()).orElse(change.name()) + " dry-run="
                     + change.isDryRun());
-            DeploymentProgress progress = new DeploymentProgress(features, change, lines);
+            DeploymentProgress progress = deployer.start(change, lines);
             for (int looks = 1; !progress.follow(LOOK); looks++) {
                 if (request.isAbandoned()) {
                     throw abandoned();

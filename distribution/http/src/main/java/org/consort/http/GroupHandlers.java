@@ -82,10 +82,10 @@ final class GroupHandlers {
     }
 
     /** The stack that a client asks for. What it does not change is left open, so that it can't undo an operator's concurrent change. */
-    private static ProtocolStack permittedStack(ApiRequest request) {
+    private static ProtocolStack wantedStack(ApiRequest request) {
         JsonFields fields = request.fields();
         ProtocolStack present = request.group().stack();
-        ProtocolStack stack = new ProtocolStack(
+        return new ProtocolStack(
                 fields.text("protocol"),
                 fields.textIf("transport")
                         .filter(name -> !name.equals(present.transport()))
@@ -94,20 +94,12 @@ final class GroupHandlers {
                         .filter(level -> !level.equals(present.security()))
                         .orElse(""),
                 fields.texts("settings"));
-        if (!stack.security().isEmpty()) {
-            request.wantToken("changing the security level can expose the group or lock members out");
-        }
-        if (!stack.transport().isEmpty() && !present.security().startsWith("encrypted")) {
-            request.wantToken(
-                    "the group is not encrypted, and changing the transport can remove the protection of TLS");
-        }
-        return stack;
     }
 
     private static ApiResponse changeStack(ApiRequest request) throws InterruptedException {
-        ProtocolStack stack = permittedStack(request);
+        ProtocolStack stack = wantedStack(request);
         Outcome<StackChangeResult> outcome =
-                request.await(Outcome.of(request.group().changeStack(stack))).orElseThrow(() -> Refusals.late(request));
+                request.await(Outcome.of(request.changeStack(stack))).orElseThrow(() -> Refusals.late(request));
         if (outcome instanceof Outcome.Done<StackChangeResult> changed) {
             Map<String, Object> facts = new LinkedHashMap<>();
             facts.put("outcome", "changed");

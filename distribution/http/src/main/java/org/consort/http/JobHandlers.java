@@ -31,9 +31,6 @@ final class JobHandlers {
     private static final long MOST_LISTED = 1000;
     private static final int LONGEST_CHARACTER = 4;
 
-    /** Why jobs, and everything that they consist of, require a token. */
-    static final String COMMANDS = "jobs run commands as the container's user";
-
     private JobHandlers() {}
 
     static List<Route> routes() {
@@ -45,20 +42,13 @@ final class JobHandlers {
                 Route.of("POST", JOB + "/cancel", JobHandlers::cancel));
     }
 
-    private static void checkReader(ApiRequest request) {
-        if (!request.isOwn()) {
-            request.wantToken("job commands and their output can contain secrets");
-        }
-    }
-
     private static ApiResponse list(ApiRequest request) throws InterruptedException {
-        checkReader(request);
         boolean finished = request.choice("finished", List.of("false", "true")).equals("true");
         long limit = request.query().number("limit").orElse(LISTED);
         if (limit < 1 || limit > MOST_LISTED) {
             throw Query.wrong("limit", "must be from 1 to " + MOST_LISTED);
         }
-        List<Job> jobs = answer(request, scheduler(request).jobs()).stream()
+        List<Job> jobs = answer(request, new ClientScheduler(request).jobs()).stream()
                 .filter(job -> job.state().isFinal() == finished)
                 .toList();
         // Of the finished jobs, those that finished last are of interest; of the others, those that run next.
@@ -72,15 +62,13 @@ final class JobHandlers {
     }
 
     private static ApiResponse submit(ApiRequest request) throws InterruptedException {
-        request.wantToken(COMMANDS);
         JsonFields fields = request.fields();
         return ApiResponse.of(facts(
-                answer(request, scheduler(request).submit(request.ask(() -> JobOrder.spec(fields))))));
+                answer(request, new ClientScheduler(request).submit(request.ask(() -> JobOrder.spec(fields))))));
     }
 
     private static ApiResponse show(ApiRequest request) throws InterruptedException {
-        checkReader(request);
-        Scheduler scheduler = scheduler(request);
+        Scheduler scheduler = new ClientScheduler(request);
         String id = id(request);
         Optional<Duration> wait = request.query().number("waitMillis").map(Duration::ofMillis);
         if (wait.isEmpty()) {
@@ -110,9 +98,8 @@ final class JobHandlers {
     }
 
     private static ApiResponse output(ApiRequest request) throws InterruptedException {
-        checkReader(request);
         String id = id(request);
-        Scheduler scheduler = scheduler(request);
+        Scheduler scheduler = new ClientScheduler(request);
         Optional<JobOutput> output = answer(request, scheduler.output(id));
         if (output.isEmpty()) {
             Job job = answer(request, scheduler.job(id)).orElseThrow(() -> none(id));
@@ -144,8 +131,7 @@ final class JobHandlers {
     }
 
     private static ApiResponse cancel(ApiRequest request) throws InterruptedException {
-        request.wantToken(COMMANDS);
-        return ApiResponse.of(facts(answer(request, scheduler(request).cancel(id(request)))));
+        return ApiResponse.of(facts(answer(request, new ClientScheduler(request).cancel(id(request)))));
     }
 
     private static Map<String, Object> facts(Job job) {
@@ -165,10 +151,6 @@ final class JobHandlers {
         job.ended().ifPresent(ended -> facts.put("ended", ended));
         job.exitCode().ifPresent(code -> facts.put("exitCode", code));
         return facts;
-    }
-
-    private static Scheduler scheduler(ApiRequest request) {
-        return request.schedulers().of(request.group().name());
     }
 
     private static <T> T answer(ApiRequest request, CompletableFuture<T> future) throws InterruptedException {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
-import org.consort.database.Database;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
@@ -33,12 +32,10 @@ final class LockHandlers {
     }
 
     private static ApiResponse list(ApiRequest request) throws InterruptedException {
-        Database database = request.model(Database.class);
         return ApiResponse.of(Map.of(
                 "locks",
-                Outcomes.done(request, database::locks).value().stream()
-                        .map(LockHandlers::facts)
-                        .toList()));
+                new ClientDatabase(request)
+                        .locks().stream().map(LockHandlers::facts).toList()));
     }
 
     private static Map<String, Object> facts(LockInfo info) {
@@ -56,7 +53,7 @@ final class LockHandlers {
         return facts;
     }
 
-    private static ApiResponse lock(ApiRequest apiRequest) {
+    private static ApiResponse lock(ApiRequest apiRequest) throws InterruptedException {
         JsonFields fields = apiRequest.fields();
         // A lock that is granted after the request has timed out is of no use to the client.
         Duration timeout = apiRequest.within(fields.millis("waitMillis"));
@@ -67,11 +64,10 @@ final class LockHandlers {
                 Optional.of(fields.millis("leaseMillis").orElse(LEASE)),
                 Optional.of(timeout),
                 Optional.empty()));
-        request.scopes().forEach(scope -> DatabaseHandlers.protectWrite(apiRequest, scope.table()));
-        Database database = apiRequest.model(Database.class);
-        CompletableFuture<Outcome<LockHandle>> locked = Outcome.of(apiRequest.ask(() -> database.lock(request)));
+        CompletableFuture<Void> unwanted = new CompletableFuture<>();
+        CompletableFuture<Outcome<LockHandle>> locked = new ClientDatabase(apiRequest).lock(request, unwanted);
         return ApiResponse.later(
-                apiRequest.inTime(locked).thenApply(LockHandlers::granted), () -> release(database, locked));
+                apiRequest.inTime(locked).thenApply(LockHandlers::granted), () -> unwanted.complete(null));
     }
 
     private static ApiResponse granted(Outcome<LockHandle> reply) {
@@ -79,16 +75,7 @@ final class LockHandlers {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("lock", grant.lock());
         facts.put("token", grant.token().toString());
-        return ApiResponse.acked(grant.token(), facts);
-    }
-
-    /** The client has disconnected, so it will never release the lock. */
-    private static void release(Database database, CompletableFuture<Outcome<LockHandle>> locked) {
-        if (!locked.cancel(false)
-                && !locked.isCompletedExceptionally()
-                && locked.join() instanceof Outcome.Done<LockHandle> granted) {
-            var unused = database.unlock(granted.value());
-        }
+        return ApiResponse.acked(Outcomes.done(reply).receipt(), facts);
     }
 
     private static LockRequest.Scope scope(JsonFields fields) {
@@ -104,26 +91,16 @@ final class LockHandlers {
     private static ApiResponse renew(ApiRequest request) throws InterruptedException {
         Duration lease = request.fields().millis("leaseMillis").orElse(LEASE);
         LockHandle grant = grant(request);
-        Database database = request.model(Database.class);
-        return ApiResponse.acked(
-                Outcomes.done(request, () -> database.renew(grant, lease)).receipt(), Map.of());
+        return ApiResponse.acked(new ClientDatabase(request).renew(grant, lease), Map.of());
     }
 
     private static ApiResponse unlock(ApiRequest request) throws InterruptedException {
         LockHandle grant = grant(request);
-        Database database = request.model(Database.class);
-        return ApiResponse.acked(
-                Outcomes.done(request, () -> database.unlock(grant)).receipt(), Map.of());
+        return ApiResponse.acked(new ClientDatabase(request).unlock(grant), Map.of());
     }
 
-    private static LockHandle grant(ApiRequest request) throws InterruptedException {
+    private static LockHandle grant(ApiRequest request) {
         String token = request.query().text("token").orElseThrow(() -> Query.missing("token"));
-        LockHandle grant = request.ask(() -> TransactionJson.grant(Long.parseLong(request.variable("lock")), token));
-        // A fencing token is no secret, and the holder would not learn that its lock is gone.
-        Outcomes.done(request, request.model(Database.class)::locks).value().stream()
-                .filter(info -> info.lock() == grant.lock())
-                .flatMap(info -> info.scopes().stream())
-                .forEach(scope -> DatabaseHandlers.protectWrite(request, scope.table()));
-        return grant;
+        return request.ask(() -> TransactionJson.grant(Long.parseLong(request.variable("lock")), token));
     }
 }

@@ -65,10 +65,13 @@ final class TransactionJson {
         return fields.textIf("key").map(Key::of).orElseGet(() -> Key.of(fields.decoded("keyBase64")));
     }
 
-    /** A granted lock: its number and its fencing token, {@code EPOCH:INDEX}. */
+    /** A granted lock: its number and its fencing token. */
     static LockHandle grant(long lock, String token) {
         Optional<Receipt> read = GroupJson.readReceipt(token);
         return new LockHandle(
-                lock, read.orElseThrow(() -> Query.wrong("token", "is '" + token + "', but must be EPOCH:INDEX")));
+                lock,
+                read.orElseThrow(() -> Query.wrong(
+                        "token",
+                        "is '" + token + "', but must be two numbers with a colon, as the lock's response has it")));
     }
 }

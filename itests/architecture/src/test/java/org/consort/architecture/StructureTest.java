@@ -82,6 +82,30 @@ class StructureTest {
     }
 
     @Test
+    void http_handlers_reach_protected_resources_only_through_the_views_of_their_client() {
+        Map<String, String> guards = Map.of(
+                ".database.Database.", "ClientDatabase",
+                ".SchedulerTracker.of(", "ClientScheduler",
+                ".FeatureReader.read(", "ClientDeployer",
+                ".Features.submit(", "ClientDeployer",
+                ".DeploymentProgress.<init>(", "ClientDeployer",
+                ".Group.changeStack(", "ApiRequest");
+        Set<String> users = new TreeSet<>();
+        for (JavaClass type : all.get(Repository.modules(module -> module.path().equals("distribution/http"))
+                .get(0))) {
+            type.getAccessesFromSelf()
+                    .forEach(access -> guards.forEach((resource, guard) -> {
+                        if (access.getTarget().getFullName().contains(resource)) {
+                            assertEquals(guard, type.getSimpleName(), access.getDescription());
+                            users.add(guard);
+                        }
+                    }));
+        }
+
+        assertEquals(Set.copyOf(guards.values()), users);
+    }
+
+    @Test
     void implementations_export_no_package() {
         List<Module> implementations = Repository.modules(Module::isImplementation);
 
