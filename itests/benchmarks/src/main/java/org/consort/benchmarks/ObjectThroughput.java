@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
@@ -21,11 +22,14 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.objects.DistributedCounter;
 import org.consort.objects.DistributedLock;
+import org.consort.objects.DistributedMap;
+import org.consort.objects.DistributedSemaphore;
 import org.consort.objects.IdGenerator;
+import org.consort.objects.Topic;
 import org.consort.objects.WorkQueue;
 
 /**
- * Operations per second of the distributed objects: {@code ObjectThroughput PROTOCOL [lock|counter|id|queue:CALLERS]...}. Three processes form a group
+ * Operations per second of the distributed objects: {@code ObjectThroughput PROTOCOL [lock|counter|id|queue|put|merge|permit|topic:CALLERS]...}. Three processes form a group
  * over TCP, and share the calling threads.
  */
 public final class ObjectThroughput {
@@ -148,15 +152,26 @@ public final class ObjectThroughput {
             callers.clear();
         }
 
-        /** The operation of each caller. All callers use the same counter, generator or queue, but each has a lock of its own. */
+        /** The operation of each caller. All callers use the same object, but each has its own lock, and its own key to put. */
         private static IntFunction<Callable<?>> operations(Group group, String kind) {
             DistributedCounter counter = DistributedCounter.of(group, "counter");
             IdGenerator ids = IdGenerator.of(group, "ids");
             WorkQueue<Integer> queue = WorkQueue.of(group, "queue", Integer.class);
+            DistributedMap<Integer, Long> map = DistributedMap.of(group, "map", Integer.class, Long.class);
+            DistributedSemaphore semaphore = DistributedSemaphore.of(group, "semaphore", 4);
+            Topic<Integer> topic = Topic.of(group, "topic", Integer.class);
             return caller -> switch (kind) {
                 case "counter" -> counter::incrementAndGet;
                 case "id" -> ids::next;
                 case "lock" -> lockAndUnlock(DistributedLock.of(group, "lock-" + caller));
+                case "put" -> () -> map.put(caller, 1L);
+                case "merge" -> () -> map.merge(-1, 1L, Long::sum);
+                case "topic" -> Executors.callable(() -> topic.publish(caller));
+                case "permit" ->
+                    () -> {
+                        semaphore.acquire().close();
+                        return semaphore;
+                    };
                 case "queue" ->
                     () -> {
                         queue.add(caller);
