@@ -83,7 +83,7 @@ class PlantedViolationsTest {
     void waits_that_run_other_tasks_are_caught() {
         class Waits {
             @SuppressWarnings("UnusedMethod")
-Supplier<?> twice(CompletableFuture<?> future) throws Exception {
+            Supplier<?> twice(CompletableFuture<?> future) throws Exception {
                 future.get();
                 return future::join;
             }

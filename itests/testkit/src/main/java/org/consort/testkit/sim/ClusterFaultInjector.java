@@ -96,6 +96,8 @@ final class ClusterFaultInjector {
             with(f.who(), node -> kill(node, f.power(), !f.power(), f.restartMillis()));
             if (f.disk() == Fault.DiskFate.EMPTIED) {
                 sim.replaceFiles(f.who(), Optional.empty());
+            } else if (f.disk() == Fault.DiskFate.ZEROED) {
+                sim.disk(f.who()).zeroEnd();
             }
             sim.doubtAll();
         } else if (fault instanceof Fault.DiskFull f) {

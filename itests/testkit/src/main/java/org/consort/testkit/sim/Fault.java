@@ -110,6 +110,8 @@ public sealed interface Fault {
         KEPT,
         /** It is replaced by an empty one. */
         EMPTIED,
+        /** Its last log file is zeroed from a random byte on, although it was stable. */
+        ZEROED,
         /** Its content is replaced by a copy of another node's files. */
         COPIED
     }

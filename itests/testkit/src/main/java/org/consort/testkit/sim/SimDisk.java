@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -149,6 +150,17 @@ final class SimDisk implements Disk {
             file.stable = kept;
             file.poisoned = false;
         }
+    }
+
+    /** Zeroes the end of the last log file. */
+    void zeroEnd() {
+        files.keySet().stream()
+                .filter(name -> name.endsWith(".log"))
+                .max(Comparator.naturalOrder())
+                .map(files::get)
+                .ifPresent(file -> Arrays.fill(
+                        file.bytes, (int) random.between(0, file.length >> random.below(6)), file.length, (byte) 0));
+        spoilt = true;
     }
 
     /** Flips a bit somewhere in what was stable long before; false if there is nothing to flip. */

@@ -28,8 +28,8 @@ public final class RecoveryNotes {
     private volatile Set<String> others = Set.of();
     private volatile Set<String> remembered = Set.of();
     private volatile String refusal = "";
-    private volatile long ignoredLine;
-    private volatile long taken;
+    private volatile Optional<LogExtent> ignoredLog = Optional.empty();
+    private volatile Optional<LogExtent> taken = Optional.empty();
     private volatile Further further = new Further(Long.MIN_VALUE, "");
 
     /**
@@ -154,23 +154,23 @@ public final class RecoveryNotes {
     }
 
     /** The next incarnation joins a running group and ignores this node's log, which is of this line. */
-    public void ignoreLog(long line) {
-        ignoredLine = line;
+    public void ignoreLog(LogExtent log) {
+        ignoredLog = Optional.of(log);
     }
 
-    /** The line of the log that this incarnation has to ignore when it joins; 0 for none. The call clears it. */
-    public long takeIgnoredLine() {
-        taken = ignoredLine;
-        ignoredLine = 0;
+    /** The log that this incarnation has to ignore when it joins. The call clears it. */
+    public Optional<LogExtent> takeIgnoredLog() {
+        taken = ignoredLog;
+        ignoredLog = Optional.empty();
         return taken;
     }
 
     /**
      * The current incarnation ends only to look for the group over another transport. So the result of {@link
-     * #takeIgnoredLine} applies to the next incarnation, too.
+     * #takeIgnoredLog} applies to the next incarnation, too.
      */
     public void keepForRedirect() {
-        ignoredLine = taken;
+        ignoredLog = taken;
     }
 
     /** Whether the next incarnation may look for the group on this network path: if none has done so for a while. Notes that it does. */

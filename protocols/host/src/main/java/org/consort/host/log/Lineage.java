@@ -1,5 +1,8 @@
 package org.consort.host.log;
 
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.View;
 import org.consort.spi.ByteReader;
@@ -16,6 +19,7 @@ public final class Lineage {
     public static final long UNKNOWN = 0;
 
     private static final int KEPT = 64;
+    private static final int TIMELINES_KEPT = 1024;
 
     private long origin;
     private long entries;
@@ -23,6 +27,24 @@ public final class Lineage {
     private long minorities;
     private long history;
     private final long[] digests = new long[KEPT];
+    /** The IDs of the last timelines, by the index of their first view. */
+    private final NavigableMap<Long, Long> timelines = new TreeMap<>();
+
+    /**
+     * Identifies the part of the history since the group was founded or last recovered, like a timeline of PostgreSQL. Within a timeline, running
+     * members vouch for the log. A recovery relies on disks, which may have lost its end.
+     */
+    public long timeline() {
+        return timelines.isEmpty() ? UNKNOWN : timelines.lastEntry().getValue();
+    }
+
+    /** Whether this history has followed a timeline up to an index. False for a timeline that is long past. */
+    public boolean contains(long timeline, long index) {
+        return timelines.entrySet().stream()
+                .filter(each -> each.getValue() == timeline)
+                .anyMatch(
+                        each -> index < Objects.requireNonNullElse(timelines.higherKey(each.getKey()), Long.MAX_VALUE));
+    }
 
     /** The line of the view with which the group was founded. */
     public long origin() {
@@ -61,6 +83,8 @@ public final class Lineage {
         number = view.number();
         minorities = 0;
         history = digestAt(number);
+        timelines.clear();
+        timelines.put(view.index(), history);
     }
 
     /**
@@ -79,6 +103,12 @@ public final class Lineage {
         number = view.number();
         digests[(int) (number % KEPT)] = digest(last, view);
         history = digest(history, view);
+        if (stayed == 0) {
+            timelines.put(view.index(), history);
+            if (timelines.size() > TIMELINES_KEPT) {
+                timelines.pollFirstEntry();
+            }
+        }
     }
 
     /** Identifies all views up to the one of this number; {@link #UNKNOWN} for a later one, and for one that is long past. */
@@ -111,6 +141,8 @@ public final class Lineage {
         for (long digest : digests) {
             out.putLong(digest);
         }
+        out.putInt(timelines.size());
+        timelines.forEach((index, id) -> out.putLong(index).putLong(id));
     }
 
     /** Replaces this lineage with one that is read. */
@@ -122,6 +154,10 @@ public final class Lineage {
         history = in.getLong();
         for (int i = 0; i < KEPT; i++) {
             digests[i] = in.getLong();
+        }
+        timelines.clear();
+        for (int left = in.getInt(0, TIMELINES_KEPT); left > 0; left--) {
+            timelines.put(in.getLong(), in.getLong());
         }
     }
 }

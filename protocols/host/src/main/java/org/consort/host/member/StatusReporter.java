@@ -111,8 +111,13 @@ final class StatusReporter implements MembershipListener {
         } else if (!stopped.isEmpty()) {
             context.status().state(Group.State.BLOCKED, firstOf(trouble, stopped));
         } else {
-            String warning =
-                    firstOf(trouble, merge.warning(), sponsor.warning(), backpressure.warning(), policyWarning);
+            String warning = firstOf(
+                    trouble,
+                    storage.quarantineWarning(),
+                    merge.warning(),
+                    sponsor.warning(),
+                    backpressure.warning(),
+                    policyWarning);
             context.status().state(Group.State.ACTIVE, warning);
         }
     }

@@ -313,7 +313,7 @@ public final class PartitionMerge implements MembershipListener {
             LOG.warn("CONSORT-H206 group={} line={} yields-to={}", context.name(), Long.toHexString(line), from.id);
             prepareToYield(from, theirs);
             if (state.isDurable()) {
-                context.notes().ignoreLog(line);
+                context.notes().ignoreLog(state.logExtent(line, state.protocol().salvage()));
             }
             context.finish(
                     End.DIVERGED,
@@ -328,7 +328,9 @@ public final class PartitionMerge implements MembershipListener {
         boolean isSure = theirs.history().receiversDigest() != Lineage.UNKNOWN;
         if (isSure && state.isDurable()) {
             // The group is running, and this node has newer state than its snapshot on disk.
-            context.notes().ignoreLog(state.view().line());
+            context.notes()
+                    .ignoreLog(state.logExtent(
+                            state.view().line(), state.protocol().salvage()));
         }
         context.finish(isSure ? End.EXCLUDED : End.DIVERGED, why);
     }

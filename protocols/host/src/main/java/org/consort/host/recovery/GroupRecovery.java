@@ -11,6 +11,7 @@ import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.GroupContext;
+import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
@@ -96,7 +97,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private Step step = Step.NOTHING;
     private Optional<Ending> ending = Optional.empty();
     private boolean restoring;
-    private boolean ignoresLog;
+    /** The log that this node has given up in order to join. */
+    private Optional<LogExtent> ignoredLog = Optional.empty();
     /** The log's own stack, if the log ends with a change to a stack in memory. See {@code docs/adr/0055-leaving-durable-storage.md}. */
     private Optional<ProtocolStack> durableStack = Optional.empty();
 
@@ -132,9 +134,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** The first step of every member, whatever stack is configured: what counts is the stack that the group had, and the log names it. */
     public void begin() {
-        line = context.notes().takeIgnoredLine();
-        ignoresLog = line != 0;
-        if (!ignoresLog) {
+        ignoredLog = context.notes().takeIgnoredLog();
+        line = ignoredLog.map(LogExtent::line).orElse(0L);
+        if (ignoredLog.isEmpty()) {
             step = Step.READING;
             // After all that the previous incarnation has yet to write: snapshots on one executor, and
             // records on the other.
@@ -216,7 +218,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             explain();
         }
         transport.tick(nowNanos);
-        if (ignoresLog && context.phase() == Phase.JOINING) {
+        if (ignoredLog.isPresent() && context.phase() == Phase.JOINING) {
             rereadLogIfNotAdmitted(nowNanos, readySinceNanos);
         }
         if (!recoveringEpochs.isEmpty() && nowNanos >= nextSayNanos) {
@@ -444,7 +446,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         if (ending.isEmpty() && state.isDurable()) {
             state.retained().retain(state, line);
         }
-        context.notes().ignoreLog(line);
+        context.notes().ignoreLog(state.logExtent(line, ending.isEmpty() ? salvage() : UndeliveredTail.NONE));
         context.finish(End.RENEWED, why);
     }
 
@@ -454,15 +456,23 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     /**
-     * This member comes into the group by joining. A log that an operator's forced change superseded is set aside,
-     * since it may hold what nobody else knows. A log of the same line is deleted if the group no longer keeps one.
+     * This member comes into the group by joining. Its old log may be deleted only if the group's history contains all of it. Otherwise it may be the
+     * last copy of acknowledged entries.
      */
     public void archiveIfSuperseded(long joined) {
-        if (ignoresLog && joined != line) {
-            storage.setAside(line);
-        } else if (ignoresLog && state.stack().isInMemory()) {
-            storage.dropAll();
-        }
+        ignoredLog.ifPresent(log -> {
+            if (joined != log.line()) {
+                storage.setAside(line, "the group was forced to continue without this node's log");
+            } else if (!state.lineage().contains(log.timeline(), log.committedIndex())) {
+                storage.quarantine(log);
+            } else if (!state.lineage().contains(log.timeline(), log.lastIndex())) {
+                storage.setAside(
+                        line,
+                        "the group has recovered without the last entries of this node's log. They were never acknowledged, unless another node's disk has lost them");
+            } else if (state.stack().isInMemory()) {
+                storage.dropAll();
+            }
+        });
     }
 
     /**
@@ -507,7 +517,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** True if this node is in no group but has the log of one, so that it must not found another. */
     public boolean hasLog() {
-        return context.phase() == Phase.JOINING && (step == Step.SEEKING || ignoresLog);
+        return context.phase() == Phase.JOINING && (step == Step.SEEKING || ignoredLog.isPresent());
     }
 
     /** True while this node looks for members that have the group's log, too. */

@@ -6,10 +6,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.ProtocolStack;
 import org.consort.View;
+import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
@@ -32,6 +34,7 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,6 +133,21 @@ public final class GroupState implements GroupSnapshot.Source {
     /** Identifies the present state. */
     public LogPosition position() {
         return new LogPosition(epoch(), lastIndex(), lineage().history());
+    }
+
+    /** Describes this node's log, which has this tail after the present state. */
+    public LogExtent logExtent(long line, UndeliveredTail tail) {
+        long index = lastIndex();
+        long lastMessage = index;
+        for (UndeliveredTail.Entry entry : tail.entries()) {
+            if (!(entry instanceof UndeliveredTail.Ordered ordered)) {
+                index++;
+            } else if (ordered.block().level() == Delivery.ATOMIC) {
+                index += ordered.block().entries();
+                lastMessage = index;
+            }
+        }
+        return new LogExtent(line, lineage().timeline(), lastIndex(), lastMessage);
     }
 
     /** Becomes true when a model finds that this member's state can't be trusted. */

@@ -12,15 +12,20 @@ import org.consort.host.runtime.Disk;
 
 /**
  * Reads the log that a node's earlier processes left on disk. It drops what was never reported as stable, and refuses a damaged log. It
- * changes nothing on disk, except for files that no recovery could ever need.
+ * changes nothing on disk, except for files that no recovery could ever need, and a log that was being set aside.
  */
 public final class LogFiles {
 
     /** Prefix of the names of files that are no longer part of a log. */
     public static final String ASIDE = "aside-";
 
+    /** Prefix of those among them that have committed entries which the group lacks. */
+    static final String QUARANTINE = ASIDE + "quarantine-";
+
     /** An empty file that is there as long as there has to be a snapshot. */
     private static final String MARK = "has-log";
+    /** An empty file with a prefix and this suffix is there while the log is being renamed. A crash must not split the log. */
+    private static final String RENAMING = "renaming";
 
     private static final int SEGMENT_LIMIT_BYTES = Integer.MAX_VALUE - 64;
 
@@ -40,6 +45,11 @@ public final class LogFiles {
      * @throws IOException if the disk can't be read
      */
     public static List<EpochLogFiles> read(Disk disk) throws IOException {
+        for (String name : disk.names()) {
+            if (name.startsWith(ASIDE) && name.endsWith(RENAMING)) {
+                rename(disk, name.substring(0, name.length() - RENAMING.length()));
+            }
+        }
         return new LogFiles(disk).epochLogs();
     }
 
@@ -93,20 +103,23 @@ public final class LogFiles {
 
     /** Gives all files another name, which begins with {@link #ASIDE}. */
     public static void setAside(Disk disk, String prefix) throws IOException {
-        disk.delete(MARK);
+        // Renaming the mark needs no space.
+        mark(disk);
+        disk.rename(MARK, prefix + RENAMING);
         disk.forceNames();
-        // Snapshots first, and durably: a snapshot without its log would look like damage.
+        rename(disk, prefix);
+    }
+
+    private static void rename(Disk disk, String prefix) throws IOException {
         for (String name : disk.names()) {
-            if (LogFileName.snapshotOf(name).isPresent()) {
+            if (LogFileName.snapshotOf(name)
+                    .or(() -> LogFileName.segmentOf(name))
+                    .isPresent()) {
                 disk.rename(name, prefix + name);
             }
         }
         disk.forceNames();
-        for (String name : disk.names()) {
-            if (LogFileName.segmentOf(name).isPresent()) {
-                disk.rename(name, prefix + name);
-            }
-        }
+        disk.delete(prefix + RENAMING);
         disk.forceNames();
     }
 

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Group;
+import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.End;
+import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.metrics.TimedDisk;
 import org.consort.host.modules.ProtocolStandIn;
@@ -26,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class LogStorage implements EpochLog.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
+    private static final long LOOK_NANOS = 1_000_000_000L;
 
     private record Kept(EpochLog epochLog, Protocol machine) {}
 
@@ -39,6 +43,9 @@ public final class LogStorage implements EpochLog.Owner {
     private boolean awaited;
     /** Whether the group has changed to a stack in memory, and the log is still on disk. */
     private boolean isObsolete;
+
+    private boolean hasQuarantine;
+    private long lookNanos = Long.MIN_VALUE;
 
     /** @param snapshotStored runs whenever a snapshot is on disk */
     public LogStorage(MemberContext context, Runnable snapshotStored) {
@@ -130,6 +137,9 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     public void tick(long nowNanos) {
+        if (nowNanos >= lookNanos && context.phase() == Phase.MEMBER && isDurable()) {
+            lookForQuarantine();
+        }
         for (Kept kept : all) {
             kept.epochLog().tick(nowNanos);
         }
@@ -197,22 +207,76 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     /** Renames everything that is on disk of this line, so that nothing reads or deletes it. Called before an epoch log is written. */
-    public void setAside(long line) {
-        String prefix = LogFiles.ASIDE + Long.toHexString(line) + "-";
+    public void setAside(long line, String why) {
+        String prefix = prefix(LogFiles.ASIDE, line);
         LOG.warn(
-                "CONSORT-H404 group={} line={} the group was forced to continue without this node's log: the"
-                        + " log is kept as {} in {}",
+                "CONSORT-H404 group={} line={} {}. The log is kept as {}* in {}",
                 context.name(),
                 Long.toHexString(line),
-                prefix + "*",
+                why,
+                prefix,
                 disk.where());
+        rename(prefix);
+    }
+
+    /** Like {@link #setAside}, but the member has a {@link #quarantineWarning} until an operator removes the files. */
+    public void quarantine(LogExtent log) {
+        String prefix = prefix(LogFiles.QUARANTINE, log.line());
+        LOG.error(
+                "CONSORT-H414 group={} index={} this node's log has committed entries that the group lacks. It is kept as {}* in {}",
+                context.name(),
+                log.committedIndex(),
+                prefix,
+                disk.where());
+        rename(prefix);
+    }
+
+    /** File names repeat once a log was set aside, and a node may set aside several logs of one line. */
+    private String prefix(String kind, long line) {
+        return kind + Long.toHexString(line) + "-"
+                + Long.toHexString(context.self().incarnation()) + "-";
+    }
+
+    private void rename(String prefix) {
         folder.executor().execute(() -> {
             try {
                 LogFiles.setAside(disk, prefix);
             } catch (IOException e) {
                 LOG.error("CONSORT-H405 group={} the old log can't be set aside", context.name(), e);
+                context.execute(() ->
+                        context.finish(End.FAILED, "the old log in " + disk.where() + " can't be set aside: " + e));
             }
         });
+    }
+
+    /** Empty unless a log is in quarantine. */
+    public String quarantineWarning() {
+        return hasQuarantine
+                ? "this node had committed entries that the group lacks (CONSORT-H414): they are in "
+                        + LogFiles.QUARANTINE + "* in " + disk.where()
+                        + ". See 'A log is quarantined' in docs/operations.md"
+                : "";
+    }
+
+    /** Looks once, and then every second for as long as there is one. */
+    private void lookForQuarantine() {
+        lookNanos = Long.MAX_VALUE;
+        folder.executor().execute(() -> {
+            try {
+                boolean found = disk.names().stream().anyMatch(name -> name.startsWith(LogFiles.QUARANTINE));
+                context.execute(() -> looked(found, found));
+            } catch (IOException e) {
+                context.execute(() -> looked(hasQuarantine, true));
+            }
+        });
+    }
+
+    private void looked(boolean found, boolean looksAgain) {
+        lookNanos = looksAgain ? context.now() + LOOK_NANOS : Long.MAX_VALUE;
+        if (hasQuarantine != found) {
+            hasQuarantine = found;
+            context.statusChanged();
+        }
     }
 
     /** The member has ended. Its files stay. */

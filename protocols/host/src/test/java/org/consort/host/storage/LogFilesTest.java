@@ -209,4 +209,18 @@ class LogFilesTest {
         });
         return read;
     }
+
+    @Test
+    void a_crash_while_a_log_is_set_aside_does_not_split_it(@TempDir Path directory) throws IOException {
+        for (String name : List.of("aside-1-renaming", "aside-1-000001-000001.snapshot", "000001-000001-000001.log")) {
+            Files.createFile(directory.resolve(name));
+        }
+
+        try (Disk crashed = new JvmDisk(directory)) {
+            assertEquals(List.of(), LogFiles.read(crashed));
+            assertEquals(
+                    List.of("aside-1-000001-000001-000001.log", "aside-1-000001-000001.snapshot"),
+                    crashed.names().stream().filter(name -> name.contains("1")).toList());
+        }
+    }
 }
