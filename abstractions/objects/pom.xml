@@ -14,6 +14,8 @@
 
   <properties>
     <vertx.version>5.1.2</vertx.version>
+    <!-- Also in the full tier: these tests mostly wait for timeouts. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -38,8 +38,10 @@ class VertxSuiteTest {
     private static final AtomicInteger NODES = new AtomicInteger();
     private static final AtomicInteger TESTS = new AtomicInteger();
 
+    /** Many of the tests end without releasing their locks. */
     @RegisterExtension
-    final ConsortExtension consort = ConsortExtension.withMembers(1);
+    final ConsortExtension consort =
+            ConsortExtension.withMembers(1).settings(settings -> settings.with("leave.grace.ms", "0"));
 
     @TestFactory
     Stream<DynamicTest> counters() {
