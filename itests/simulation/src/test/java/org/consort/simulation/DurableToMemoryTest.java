@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.Force;
+import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.View;
@@ -18,12 +20,14 @@ import org.consort.ring.RingFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.History;
 import org.consort.testkit.check.Property;
+import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -96,25 +100,35 @@ class DurableToMemoryTest {
     void an_old_log_is_never_taken_for_the_current_state() {
         Set<Restart> seen = EnumSet.noneOf(Restart.class);
         for (long seed : seeds()) {
-            SeededRandom random = new SeededRandom(seed);
-            List<Schedule.Timed> faults = new ArrayList<>(List.of(
-                    at(CHANGE_MILLIS, new Fault.Restack("a", MEMORY)),
-                    at(
-                            CHANGE_MILLIS + (random.between(0, 400) >> random.between(0, 6)),
-                            new Fault.KillAll(random.chance(0.5), 300))));
-            if (random.chance(0.5)) {
-                // They don't hear that the other one has begun the new epoch, and so keep their logs for longer.
-                faults.add(at(CHANGE_MILLIS, new Fault.Cut("b", "c", 500)));
-                faults.add(at(CHANGE_MILLIS, new Fault.Cut("c", "b", 500)));
-            }
-            faults.addAll(operator(seed));
-            History history = run(seed, faults);
-            Restart restart = restart(history);
-            assertTrue(
-                    restart != Restart.EMPTY || hasReached(history, 2), "the log was deleted too early, seed " + seed);
-            seen.add(restart);
+            seen.add(killAllDuringTheChange(seed));
         }
         assertEquals(EnumSet.allOf(Restart.class), seen);
+    }
+
+    @Test
+    void the_logs_may_be_deleted_before_the_new_epoch_has_an_entry() {
+        killAllDuringTheChange(1841794302116864L);
+    }
+
+    private static Restart killAllDuringTheChange(long seed) {
+        SeededRandom random = new SeededRandom(seed);
+        List<Schedule.Timed> faults = new ArrayList<>(List.of(
+                at(CHANGE_MILLIS, new Fault.Restack("a", MEMORY)),
+                at(
+                        CHANGE_MILLIS + (random.between(0, 400) >> random.between(0, 6)),
+                        new Fault.KillAll(random.chance(0.5), 300))));
+        if (random.chance(0.5)) {
+            // They don't hear that the other one has begun the new epoch, and so keep their logs for longer.
+            faults.add(at(CHANGE_MILLIS, new Fault.Cut("b", "c", 500)));
+            faults.add(at(CHANGE_MILLIS, new Fault.Cut("c", "b", 500)));
+        }
+        faults.addAll(operator(seed));
+        Map<String, Group> killed = new HashMap<>();
+        Restart restart = restart(run(seed, faults, process -> killed.putIfAbsent(process.name(), process.group())));
+        assertTrue(
+                restart != Restart.EMPTY || killed.values().stream().allMatch(group -> group.epoch() == 2),
+                "the logs were deleted before all members had begun the new epoch, seed " + seed);
+        return restart;
     }
 
     /** Two nodes recover up to the change, while the third one may be running beyond it. */
@@ -204,12 +218,16 @@ class DurableToMemoryTest {
     }
 
     private static History run(long seed, List<Schedule.Timed> faults) {
+        return run(seed, faults, process -> {});
+    }
+
+    private static History run(long seed, List<Schedule.Timed> faults, Application application) {
         Schedule schedule = Schedule.quiet(seed, NODES.size())
                 .policy(seed % 3 == 0 ? View.Policy.STATIC : View.Policy.MAJORITY)
                 .settings(DURABLE.settings())
                 .load(new Schedule.Load(3_000, 10_000, 100, 1))
                 .alsoFaults(faults);
-        SimResult result = ClusterSim.run(PLAN, schedule);
+        SimResult result = ClusterSim.runOnce(PLAN, schedule, Trace.last(120), application);
         result.orThrow("DurableToMemoryTest, seed " + seed);
         return result.history();
     }
