@@ -4,7 +4,10 @@ package org.consort;
 public enum Delivery {
     /** Delivered as soon as a member receives it. It may be lost if its sender crashes. Messages of one sender stay in order. */
     BEST_EFFORT,
-    /** Delivered by all surviving members or by none. Messages of one sender stay in order. */
+    /**
+     * Delivered by all surviving members or by none. Messages of one sender stay in order. A message above 128 KiB is refused with
+     * {@link Outcome.Reason#TOO_LARGE}.
+     */
     RELIABLE,
     /**
      * Like {@link #RELIABLE}, and delivered in the group's total order. The message is an entry of the log, and is acknowledged with a

@@ -95,6 +95,12 @@ public final class SubmissionQueue {
         if (length > largeLimitBytes) {
             failure = new Outcome.NotExecuted<>(
                     Reason.TOO_LARGE, length + " bytes are more than message.limit.bytes=" + largeLimitBytes);
+        } else if (length > Fragmenter.WHOLE_LIMIT_BYTES && level == Delivery.RELIABLE) {
+            // A joiner would lack the fragments from before its view, because they are not part of the state.
+            failure = new Outcome.NotExecuted<>(
+                    Reason.TOO_LARGE,
+                    "a RELIABLE message may have " + Fragmenter.WHOLE_LIMIT_BYTES + " bytes, but this one has " + length
+                            + ": submit it as ATOMIC, or split it");
         } else if (length > Fragmenter.WHOLE_LIMIT_BYTES) {
             failure = addLarge(future, target, payload, level);
         } else {
