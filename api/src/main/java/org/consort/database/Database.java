@@ -15,7 +15,7 @@ import org.consort.RejectedException;
  * tables.
  *
  * <p>Get it with {@code group.get(Database.class)}, or as an OSGi service with the property {@code consort.group}. The object remains valid
- * until the node leaves the group. Every write has a <em>revision</em>: the index of its log entry. <em>Local</em> reads ({@link #get},
+ * until the node leaves the group. Every write has a <em>revision</em>: the index of its log entry plus {@link #tokenBase}. <em>Local</em> reads ({@link #get},
  * {@link #snapshot}, {@link #snapshotAt}) see this member's replica, which may lag behind. <em>Linearizable</em> reads ({@link #read},
  * {@link #linearizableSnapshot}) see everything that was acknowledged anywhere before the call.
  *
@@ -136,8 +136,8 @@ public interface Database {
     Registration onRelease(LockHandle handle, Runnable listener);
 
     /**
-     * The number that is added to a log position to make a fencing token. It is 4,096 times the time in milliseconds at which the group was founded
-     * or last forced. So tokens keep rising even if the group loses its state, unless the next founder's clock is behind by about the old group's
+     * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in milliseconds at which the group was founded
+     * or last forced. So both keep rising even if the group loses its state, unless the next founder's clock is behind by about the old group's
      * age. Returns 0 before this node has joined.
      */
     long tokenBase();
@@ -218,7 +218,7 @@ public interface Database {
     /** Returns a snapshot that contains everything that was acknowledged anywhere before this call. Close it after use. */
     CompletableFuture<DatabaseSnapshot> linearizableSnapshot();
 
-    /** The revision of this member's replica: the index of the last log entry that wrote to it. */
+    /** The revision of this member's replica: that of the last log entry that wrote to it. */
     long revision();
 
     /** The oldest revision that can be read. */

@@ -10,7 +10,7 @@ import org.consort.RejectedException;
  */
 public interface DatabaseSnapshot extends AutoCloseable {
 
-    /** Its revision: the index of the last entry that it shows. */
+    /** Its revision: that of the last entry that it shows. */
     long revision();
 
     /**

@@ -9,7 +9,7 @@ import org.consort.MemberId;
  * A job and its state in the group.
  *
  * @param spec the job as it was submitted
- * @param index its position in the queue: the index of its entry in the log. It also distinguishes the job from a later one with the same
+ * @param index its position in the queue: the revision at which it was submitted. It also distinguishes the job from a later one with the same
  *     id
  * @param state its state
  * @param attempt the last attempt; empty if it was never started
@@ -56,13 +56,12 @@ public record Job(
      *
      * @param number 1 for the first
      * @param member the member that runs it, or ran it
-     * @param index of the log entry that assigned the job to the member
-     * @param token a fencing token, {@linkplain org.consort.database.Database#tokenBase greater} than that of any earlier attempt.
+     * @param token the revision at which the member took the job. It is a fencing token, {@linkplain org.consort.database.Database#tokenBase greater} than that of any earlier attempt.
      *     The command gets it in the environment variable {@code CONSORT_TOKEN}
      * @param started time of its start, by the clock of that member
      * @param cancelled whether its cancellation was requested
      */
-    public record Attempt(int number, MemberId member, long index, long token, Instant started, boolean cancelled) {}
+    public record Attempt(int number, MemberId member, long token, Instant started, boolean cancelled) {}
 
     /** The id of the job. */
     public String id() {

@@ -57,7 +57,7 @@ final class CommandHelp {
             status --wait 30
             db create stock --quota 1000000
             db put stock chairs twelve
-            db put stock chairs eleven --if 7
+            db put stock chairs eleven --if 7367175782400007
             db scan stock ch --limit 10
             memory create counters 4096
             memory add counters 8 1

@@ -166,7 +166,11 @@ public final class DatabaseCommands {
         }
 
         long number(String option) {
-            return arguments.number(option, 0);
+            String value = arguments.option(option, "0");
+            if (!value.matches("[0-9]{1,18}")) {
+                throw arguments.wrong(option + " must be a non-negative integer, not '" + value + "'");
+            }
+            return Long.parseLong(value);
         }
 
         Asked confirmed() {

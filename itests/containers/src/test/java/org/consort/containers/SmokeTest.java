@@ -42,6 +42,9 @@ class SmokeTest {
             }
             first.run("shell", "db create t").expect(0);
             first.run("shell", "db put t early kept").expect(0);
+            first.run("shell", "db put t early lost --if 7000000000000000")
+                    .expect(1)
+                    .says("not 7000000000000000");
             load.begin(homes.size());
             for (String stack : List.of("quorum --transport aeron", "ring --transport tcp")) {
                 last.run("shell", "stack set " + stack).expect(0);

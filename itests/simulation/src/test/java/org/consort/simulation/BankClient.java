@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.consort.Outcome;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
@@ -40,7 +41,7 @@ final class BankClient {
     private final List<LockHandle> held = new ArrayList<>();
     private final Map<LockHandle, String> vaults = new HashMap<>();
     private int number;
-    private long tokenBase;
+    private LongSupplier tokenBase = () -> 0;
 
     BankClient(BankWorkload bank, SeededRandom random, String name) {
         this.bank = bank;
@@ -52,7 +53,12 @@ final class BankClient {
         return row.key().toString().startsWith("account") ? String.valueOf(row.number()) : row.text();
     }
 
+    private long revision(Outcome.Done<?> done) {
+        return tokenBase.getAsLong() + done.receipt().index();
+    }
+
     void act(Database database) {
+        tokenBase = database::tokenBase;
         if (database.tables().isEmpty()) {
             open(database);
             return;
@@ -105,7 +111,7 @@ final class BankClient {
                                 name + " transfers",
                                 called,
                                 bank.now(),
-                                done.receipt().index(),
+                                revision(done),
                                 true,
                                 List.of(access(from, rows.get(0)), access(to, rows.get(1))),
                                 written(rows.get(2).orElseThrow(), rows.get(3).orElseThrow())));
@@ -175,9 +181,7 @@ final class BankClient {
                         Key key = account(i);
                         reads.add(access(key, reading.get(TABLE, key)));
                     }
-                    long at = done.receipt().index() == BankWorkload.HAS
-                            ? reading.revision()
-                            : done.receipt().index();
+                    long at = done.receipt().index() == BankWorkload.HAS ? reading.revision() : revision(done);
                     note(new Operation(name + " counts", called, bank.now(), at, false, reads, Map.of()));
                 }
             }
@@ -213,7 +217,7 @@ final class BankClient {
             if (reply instanceof Outcome.Done<Optional<Row>> done) {
                 long at = done.receipt().index() == BankWorkload.HAS
                         ? Math.max(has, done.value().map(Row::revision).orElse(0L))
-                        : done.receipt().index();
+                        : revision(done);
                 note(new Operation(
                         name + " reads", called, bank.now(), at, false, List.of(access(key, done.value())), Map.of()));
             }
@@ -229,7 +233,6 @@ final class BankClient {
         var unused = Outcome.of(database.lock(request)).thenAccept(reply -> {
             if (reply instanceof Outcome.Done<LockHandle> done) {
                 bank.locks.granted(vault.toString(), done.value().token().index());
-                tokenBase = done.value().token().index() - done.receipt().index();
                 held.add(done.value());
                 vaults.put(done.value(), vault.toString());
             }
@@ -256,8 +259,7 @@ final class BankClient {
         long called = bank.now();
         var unused = Outcome.of(database.submit(write)).thenAccept(reply -> {
             if (reply instanceof Outcome.Done<CommitResult> done) {
-                bank.locks.wrote(
-                        vault, grant.token().index(), tokenBase + done.receipt().index());
+                bank.locks.wrote(vault, grant.token().index(), revision(done));
             }
             told(new Asked("uses its lock", called, List.of(), Map.of(vault, value)), reply);
         });
@@ -272,7 +274,7 @@ final class BankClient {
                     name + " " + asked.what(),
                     asked.called(),
                     bank.now(),
-                    done.receipt().index(),
+                    revision(done),
                     true,
                     List.copyOf(asked.reads()),
                     Map.copyOf(asked.writes())));

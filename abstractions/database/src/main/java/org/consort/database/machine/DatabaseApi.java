@@ -348,7 +348,7 @@ final class DatabaseApi implements Database {
     }
 
     private CompletableFuture<Outcome<Long>> write(ByteBuffer entry) {
-        return submit(entry, ResponseCodec::revision);
+        return submit(entry, ResponseCodec::number);
     }
 
     private <T> CompletableFuture<Outcome<T>> submit(

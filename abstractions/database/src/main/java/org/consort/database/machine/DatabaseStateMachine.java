@@ -90,8 +90,12 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         state.store().history().release(registry.watchers().readUpTo());
         long ticks = state.store().ticks();
         ByteBuffer response = dispatch(entry, in);
-        outages.applied(entry, state.store().ticks() != ticks, state.store().expiring());
-        return response;
+        outages.applied(entry, state.store().ticks() != ticks, state);
+        return entry.isLocal() && !response.hasRemaining() ? Responses.number(revision(entry)) : response;
+    }
+
+    private long revision(Entry entry) {
+        return state.revisionAt(entry.index());
     }
 
     private ByteBuffer dispatch(Entry entry, ByteReader in) {
@@ -132,7 +136,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         }
         state.locks().checkWrite(table, key, Optional.empty());
         table.checkQuota(RowStore.bytes(key, value) - (row == null ? 0 : row.bytes()));
-        state.store().put(table, versions, key, new RowStore.Draft(value, entry.index(), entry.sender()));
+        state.store().put(table, versions, key, new RowStore.Draft(value, revision(entry), entry.sender()));
         return published(entry);
     }
 
@@ -143,13 +147,13 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         state.locks().checkWrite(table, key, Optional.empty());
         RowVersions versions = state.store().versions(table, key);
         if (versions != null && versions.row() != null) {
-            state.store().delete(versions, entry.index());
+            state.store().delete(versions, revision(entry));
         }
         return published(entry);
     }
 
     private ByteBuffer published(Entry entry) {
-        state.store().publish(entry.index());
+        state.store().publish(revision(entry));
         registry.watchers().wake(this);
         return NOTHING;
     }
@@ -170,7 +174,9 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             release(List.of(lock.orElseThrow()), receipt(entry));
         }
         arm();
-        return entry.isLocal() ? ResponseCodec.results(results, state.store().revision()) : NOTHING;
+        return entry.isLocal()
+                ? ResponseCodec.results(results, revision(entry), state.store().revision())
+                : NOTHING;
     }
 
     private ByteBuffer create(Entry entry, ByteReader in) {
@@ -194,7 +200,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             throw new DeclinedException(
                     DatabaseError.LIMIT, "the limit of " + limit + " tables is reached: drop one first");
         }
-        state.store().create(new Table(text, entry.index(), quota));
+        state.store().create(new Table(text, revision(entry), quota));
         return NOTHING;
     }
 
@@ -220,7 +226,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         turns.forEach(turn -> tell(
                 turn, new Outcome.Rejected<>(DatabaseError.NO_SUCH_TABLE, "table '" + table.name + "' was dropped")));
         release(turns, receipt(entry));
-        state.store().drop(table, entry.index());
+        state.store().drop(table, revision(entry));
         registry.watchers().wake(this);
         return NOTHING;
     }
@@ -231,7 +237,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         long millis = in.getLong(1, Limits.MILLIS);
         in.atEnd();
         if (id == Lease.NONE) {
-            id = state.locks().tokenBase() + entry.index();
+            id = revision(entry);
             while (table.leases.containsKey(id)) {
                 id++;
             }
@@ -254,7 +260,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer revokeLease(Entry entry, Lease lease) {
-        state.store().revoke(lease, entry.index());
+        state.store().revoke(lease, revision(entry));
         return published(entry);
     }
 
@@ -331,7 +337,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         // Two members may have submitted the same tick, each when it was the oldest.
         if (number == state.store().ticks() + 1) {
             state.store().expiring().ticked();
-            state.store().tick(entry.index());
+            state.store().tick(revision(entry));
             state.store().expiring().advanceClock(clockMillis);
             registry.watchers().wake(this);
             List<LockHold> over = state.locks().over(state.store().ticks());
@@ -343,13 +349,13 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer outage(Entry entry, ByteReader in) {
-        long index = in.getLong(1, entry.index());
+        long end = in.getLong(1, revision(entry));
         long millis = in.getLong(0, Limits.MILLIS);
         long clockMillis = in.getLong();
         in.atEnd();
 
-        state.store().expiring().reported(entry.sender(), index, millis, clockMillis);
-        state.store().expire(entry.index());
+        state.store().expiring().reported(entry.sender(), end, millis, clockMillis);
+        state.store().expire(revision(entry));
         registry.watchers().wake(this);
         return NOTHING;
     }
@@ -397,7 +403,9 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     public void viewChanged(View view) {
         line = view.line();
         enter();
+        long before = state.revisionAt(view.index() - 1);
         state.locks().followLine(view);
+        state.store().history().skip(before, state.revisionAt(view.index()));
         if (registry.reaches(this, view)) {
             serve();
         } else if (registry.isVisible(this)) {
@@ -407,10 +415,10 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         armed = -1;
         overdue = -1;
         release(state.locks().of(member -> !view.contains(member)), new Receipt(epoch, view.index()));
-        if (state.store().requeueAbandoned(view)) {
+        if (state.store().requeueAbandoned(view, state.revisionAt(view.index()))) {
             registry.watchers().wake(this);
         }
-        outages.viewChanged(view, state.store().expiring());
+        outages.viewChanged(view, state);
         arm();
     }
 

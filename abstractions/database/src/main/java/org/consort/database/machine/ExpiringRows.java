@@ -24,15 +24,15 @@ final class ExpiringRows {
 
     private static final long NO_REPORT = Long.MAX_VALUE;
 
-    /** The rows that were written before a log index, but not before the previous one, have aged by so many ticks. */
+    /** The rows that were written before a revision, but not before the previous one, have aged by so many ticks. */
     private final NavigableMap<Long, Long> ages = new TreeMap<>();
 
     private final TreeSet<RowVersion> rows =
             new TreeSet<>(Comparator.comparingLong(this::deadline).thenComparing(RowVersion.BY_ROW));
-    /** The members that have yet to report the outage that ended at {@link #recoveryIndex}. */
+    /** The members that have yet to report the outage that ended at {@link #recoveryRevision}. */
     private final Set<MemberId> awaited = new TreeSet<>();
 
-    private long recoveryIndex;
+    private long recoveryRevision;
     private long shortestMillis = NO_REPORT;
     private long clockMillis;
 
@@ -81,10 +81,10 @@ final class ExpiringRows {
     }
 
     /** The group has recovered with this view. Each of its members will report the outage. */
-    void recovered(View view) {
+    void recovered(View view, long revision) {
         awaited.clear();
         view.members().forEach(member -> awaited.add(member.id()));
-        recoveryIndex = view.index();
+        recoveryRevision = revision;
         shortestMillis = NO_REPORT;
     }
 
@@ -94,11 +94,11 @@ final class ExpiringRows {
         }
     }
 
-    /** A member reports an outage that ended at this log index. */
-    void reported(MemberId member, long index, long millis, long nowMillis) {
+    /** A member reports an outage that ended at this revision. */
+    void reported(MemberId member, long revision, long millis, long nowMillis) {
         advanceClock(nowMillis);
-        if (index != recoveryIndex) {
-            age(index, millis);
+        if (revision != recoveryRevision) {
+            age(revision, millis);
         } else if (awaited.remove(member)) {
             shortestMillis = Math.min(shortestMillis, millis);
             clockMillis = nowMillis;
@@ -108,22 +108,22 @@ final class ExpiringRows {
 
     private void ageIfAllReported() {
         if (awaited.isEmpty() && shortestMillis != NO_REPORT) {
-            age(recoveryIndex, shortestMillis);
+            age(recoveryRevision, shortestMillis);
         }
     }
 
-    private void age(long index, long millis) {
+    private void age(long revision, long millis) {
         long ticks = millis / Limits.TICK_MILLIS - Limits.INSTANT_TICKS;
         if (ticks <= 0) {
             return;
         }
         // The older rows all age alike, and so keep their order.
         List<RowVersion> newer =
-                rows.stream().filter(row -> row.revision >= index).toList();
+                rows.stream().filter(row -> row.revision >= revision).toList();
         newer.forEach(rows::remove);
-        Map.Entry<Long, Long> soFar = ages.ceilingEntry(index);
-        ages.put(index, soFar == null ? 0 : soFar.getValue());
-        ages.headMap(index, true).replaceAll((before, age) -> age + ticks);
+        Map.Entry<Long, Long> soFar = ages.ceilingEntry(revision);
+        ages.put(revision, soFar == null ? 0 : soFar.getValue());
+        ages.headMap(revision, true).replaceAll((before, age) -> age + ticks);
         rows.addAll(newer);
         Set<Long> used = new HashSet<>();
         rows.forEach(row -> Optional.ofNullable(ages.higherKey(row.revision)).ifPresent(used::add));
@@ -132,15 +132,15 @@ final class ExpiringRows {
 
     /** Writes everything but the rows. */
     void write(ByteWriter out) {
-        out.putLong(clockMillis).putLong(recoveryIndex).putLong(shortestMillis);
+        out.putLong(clockMillis).putLong(recoveryRevision).putLong(shortestMillis);
         out.putList(List.copyOf(awaited), ByteWriter::putId).putInt(ages.size());
-        ages.forEach((index, age) -> out.putLong(index).putLong(age));
+        ages.forEach((revision, age) -> out.putLong(revision).putLong(age));
     }
 
     /** Called before rows are added. */
     void read(ByteReader in) {
         clockMillis = in.getLong();
-        recoveryIndex = in.getLong();
+        recoveryRevision = in.getLong();
         shortestMillis = in.getLong();
         awaited.addAll(in.getList(Short.MAX_VALUE, ByteReader::getId));
         for (int left = in.getInt(0, Integer.MAX_VALUE); left > 0; left--) {

@@ -84,6 +84,7 @@ final class HistoryReader {
             if (oldest.applyAsLong(store.history()) > at) {
                 skip(store.history().floor());
             } else if (commit == null || commit.revision > present) {
+                resetForeign(store.history(), present);
                 position.set(Math.max(at, present));
                 return true;
             } else if (report(commit, store.history())) {
@@ -95,6 +96,7 @@ final class HistoryReader {
 
     /** Passes a write on. Returns false if it touches no watch. */
     private boolean report(RowVersion commit, WriteHistory history) {
+        resetForeign(history, commit.revision);
         if (commit.kind == RowVersion.DROPPED) {
             String table = commit.versions.table.name;
             watchers.find(new Place(table, new byte[0]), Place.after(table))
@@ -118,6 +120,16 @@ final class HistoryReader {
             position.set(commit.revision);
         }
         return !touched.isEmpty();
+    }
+
+    /** Tells the watches that wait for a revision which a new line has skipped on the way to this one. */
+    private void resetForeign(WriteHistory history, long revision) {
+        Long gap = history.skipped().ceilingKey(position.get());
+        if (gap != null && gap < revision) {
+            watchers.values().stream()
+                    .filter(watcher -> history.isForeign(watcher.watch().notifiedRevision()))
+                    .forEach(watcher -> watcher.dropped(revision));
+        }
     }
 
     private static RowEvent event(RowVersion version) {

@@ -83,10 +83,9 @@ final class LockTable {
     /** A new line may use log indexes that an earlier one has used. The two sides of a partition have no order, and their lines have no time. */
     void followLine(View view) {
         long base = View.startMillis(view.line()) * TOKENS_PER_MILLI;
-        boolean isSide = view.policy() == View.Policy.LAST_SURVIVOR && View.forces(view.line()) == View.forces(line);
         if (line == 0) {
             tokenBase = base;
-        } else if (view.line() != line && !isSide) {
+        } else if (view.restartsAfter(line)) {
             tokenBase = base > tokenBase ? base : tokenBase + BASE_MARGIN;
         }
         line = view.line();

@@ -37,7 +37,9 @@ final class OutageMeter {
         this.self = self;
     }
 
-    void viewChanged(View view, ExpiringRows rows) {
+    void viewChanged(View view, DatabaseState state) {
+        ExpiringRows rows = state.store().expiring();
+        long revision = state.revisionAt(view.index());
         boolean isRecovery = lastView.filter(
                         last -> last.members().stream().noneMatch(member -> view.contains(member.id())))
                 .isPresent();
@@ -45,38 +47,39 @@ final class OutageMeter {
         isMember = view.contains(self);
         rows.viewChanged(view);
         if (isRecovery && !rows.isEmpty()) {
-            rows.recovered(view);
+            rows.recovered(view, revision);
             if (isMember) {
                 long sinceMillis = rows.clockMillis();
                 // The member accepts submissions only after this view.
-                context.execute(() ->
-                        context.submitUntilOrdered(outage(view.index(), context.wallClockMillis() - sinceMillis)));
+                context.execute(
+                        () -> context.submitUntilOrdered(outage(revision, context.wallClockMillis() - sinceMillis)));
             }
         }
     }
 
     /** @param hasTicked whether the entry has advanced the log's time */
-    void applied(Entry entry, boolean hasTicked, ExpiringRows rows) {
+    void applied(Entry entry, boolean hasTicked, DatabaseState state) {
+        long revision = state.revisionAt(entry.index());
         boolean wasMeasuring = isMeasuring;
-        isMeasuring = isMember && !rows.isEmpty();
+        isMeasuring = isMember && !state.store().expiring().isEmpty();
         if (isMeasuring) {
             long now = context.nanoTime();
             if (wasMeasuring && now - lastEntryNanos > SHORTEST_NANOS) {
-                report = Optional.of(outage(entry.index(), TimeUnit.NANOSECONDS.toMillis(now - lastEntryNanos)));
+                report = Optional.of(outage(revision, TimeUnit.NANOSECONDS.toMillis(now - lastEntryNanos)));
             }
             lastEntryNanos = now;
         }
         if (hasTicked) {
             steadyTicks = isMeasuring && report.isEmpty() ? steadyTicks + 1 : 0;
             if (steadyTicks % CLOCK_TICKS == FIRST_CLOCK_TICKS && !entry.isLocal()) {
-                context.submitUntilOrdered(outage(entry.index(), 0));
+                context.submitUntilOrdered(outage(revision, 0));
             }
             report.filter(unused -> entry.isLocal()).ifPresent(context::submitUntilOrdered);
             report = Optional.empty();
         }
     }
 
-    private ByteBuffer outage(long index, long millis) {
-        return RequestCodec.outage(index, Math.max(0, Math.min(millis, Limits.MILLIS)), context.wallClockMillis());
+    private ByteBuffer outage(long revision, long millis) {
+        return RequestCodec.outage(revision, Math.max(0, Math.min(millis, Limits.MILLIS)), context.wallClockMillis());
     }
 }

@@ -25,10 +25,12 @@ final class ResponseCodec {
 
     private ResponseCodec() {}
 
-    /** The response to a transaction, after which the database has this revision. */
-    static ByteBuffer results(TransactionExecutor.Results results, long revision) {
-        ByteWriter out =
-                new ByteWriter(32 + 96 * results.rows().size()).putByte(RESULTS).putLong(revision);
+    /** The response to a transaction, with its own revision and that of the database after it. */
+    static ByteBuffer results(TransactionExecutor.Results results, long revision, long databaseRevision) {
+        ByteWriter out = new ByteWriter(40 + 96 * results.rows().size())
+                .putByte(RESULTS)
+                .putLong(revision)
+                .putLong(databaseRevision);
         out.putInt(results.rows().size());
         for (Optional<RowVersion> row : results.rows()) {
             out.putFlag(row.isPresent());
@@ -57,14 +59,9 @@ final class ResponseCodec {
         return Responses.outcome(outcome, ERRORS, (receipt, in) -> in.getLong());
     }
 
-    /** The outcome of a write. */
-    static Outcome<Long> revision(Outcome<ByteBuffer> outcome) {
-        return Responses.outcome(outcome, ERRORS, (receipt, in) -> receipt.index());
-    }
-
     /** The outcome of a transaction. */
     static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome) {
-        return Responses.outcome(outcome, ERRORS, (receipt, in) -> readResults(receipt.index(), in));
+        return Responses.outcome(outcome, ERRORS, (receipt, in) -> readResults(in));
     }
 
     /** The outcome of a request for locks that were granted at once. */
@@ -75,7 +72,8 @@ final class ResponseCodec {
                 (receipt, in) -> new LockHandle(receipt.index(), LockTable.token(in.getLong(), receipt)));
     }
 
-    private static CommitResult readResults(long revision, ByteReader in) {
+    private static CommitResult readResults(ByteReader in) {
+        long revision = in.getLong();
         long databaseRevision = in.getLong();
         return new CommitResult(
                 revision,

@@ -70,7 +70,7 @@ final class RowStore {
         return leases;
     }
 
-    /** The index of the last entry that wrote something. Any thread. */
+    /** The revision of the last entry that wrote something. Any thread. */
     long revision() {
         return revision;
     }
@@ -159,15 +159,15 @@ final class RowStore {
     }
 
     /** Frees the rows that former members have claimed. Returns whether there were any. */
-    boolean requeueAbandoned(View view) {
+    boolean requeueAbandoned(View view, long at) {
         List<RowVersion> abandoned = claimed.stream()
                 .filter(row -> !view.contains(Objects.requireNonNull(row.writer)))
                 .toList();
         for (RowVersion row : abandoned) {
             append(RowVersion.put(
-                    row.versions, new Draft(RowVersion.QUEUED, row.value, 0, Lease.NONE, view.index(), row.writer)));
+                    row.versions, new Draft(RowVersion.QUEUED, row.value, 0, Lease.NONE, at, row.writer)));
         }
-        publish(view.index());
+        publish(at);
         return !abandoned.isEmpty();
     }
 

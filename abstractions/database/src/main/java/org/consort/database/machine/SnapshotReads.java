@@ -96,7 +96,8 @@ final class SnapshotReads {
                     "revision " + revision + " has not arrived yet; this member is at revision " + store.revision()
                             + ": wait for it with linearizableSnapshot()");
         }
-        WriteHistory.Pin pin = store.history().pin(revision);
+        WriteHistory.Pin pin =
+                store.history().isForeign(revision) ? null : store.history().pin(revision);
         if (pin == null) {
             throw new RejectedException(DatabaseError.COMPACTED, compacted(store, revision));
         }
@@ -104,6 +105,10 @@ final class SnapshotReads {
     }
 
     static String compacted(RowStore store, long revision) {
+        if (store.history().isForeign(revision)) {
+            return "revision " + revision
+                    + " is not in this group's history, which may have been founded again or forced: read the current revision";
+        }
         return "revision " + revision + " is no longer kept; the oldest revision is "
                 + store.history().floor();
     }

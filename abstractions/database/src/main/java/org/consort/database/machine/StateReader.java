@@ -53,6 +53,9 @@ final class StateReader {
         RowStore store = new RowStore(revision, floor, natural(head));
         long epoch = natural(head);
         store.expiring().read(head);
+        for (int left = head.getInt(0, Integer.MAX_VALUE); left > 0; left--) {
+            store.history().skip(natural(head), natural(head));
+        }
         for (int left = head.getInt(0, MOST_TABLES + Limits.HISTORY_COMMITS); left > 0; left--) {
             readTable(head, store);
         }

@@ -120,6 +120,9 @@ final class StateSnapshot implements Snapshot {
         out.putLong(state.store().ticks());
         out.putLong(epoch);
         state.store().expiring().write(out);
+        out.putList(
+                state.store().history().skipped().entrySet(),
+                (to, gap) -> to.putLong(gap.getKey()).putLong(gap.getValue()));
         out.putInt(tables.size());
         for (Table table : tables) {
             Names.write(out, table.name);

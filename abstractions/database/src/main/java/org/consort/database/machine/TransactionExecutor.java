@@ -70,7 +70,7 @@ final class TransactionExecutor {
         this.store = state.store();
         this.locks = state.locks();
         this.lock = lock.filter(hold -> hold.purpose.blocksWrites());
-        this.at = entry.index();
+        this.at = state.revisionAt(entry.index());
         this.sender = entry.sender();
         this.budget = new RowBudget(store.history().floor());
     }
@@ -158,7 +158,7 @@ final class TransactionExecutor {
         byte[] from = Fields.key(in, 0);
         Optional<byte[]> to = Fields.rangeEnd(in);
         long since = in.getLong();
-        if (since < store.history().floor()) {
+        if (since < store.history().floor() || store.history().isForeign(since)) {
             throw new DeclinedException(
                     DatabaseError.CONFLICT,
                     "the writes after revision " + since
@@ -290,7 +290,7 @@ final class TransactionExecutor {
                     DatabaseError.FUTURE_REVISION,
                     "revision " + revision + " does not exist yet; the current revision is " + store.revision());
         }
-        if (revision < store.history().floor()) {
+        if (revision < store.history().floor() || store.history().isForeign(revision)) {
             throw new DeclinedException(DatabaseError.COMPACTED, SnapshotReads.compacted(store, revision));
         }
         checkNotDropped(table, revision, DatabaseError.COMPACTED);

@@ -65,7 +65,7 @@ final class Watcher {
         }
     }
 
-    /** Its table was dropped. That deletes rows without events. */
+    /** Its table was dropped, or the group has lost writes. That changes rows without events. */
     void dropped(long revision) {
         long after = watch.notifiedRevision();
         if (isOpen() && after < revision) {

@@ -159,7 +159,7 @@ final class Watchers {
             late.adopt(earliest);
         }
         for (int i = 0; i < HistoryReader.AT_ONCE && !added.isEmpty(); i++) {
-            Optional.ofNullable(added.poll()).ifPresent(watcher -> admit(watcher, revision));
+            Optional.ofNullable(added.poll()).ifPresent(watcher -> admit(watcher, store.history(), revision));
         }
         boolean isAtEnd = current.read(store);
         if (isAtEnd) {
@@ -171,10 +171,12 @@ final class Watchers {
     }
 
     /** Gives a watch to a reader. If it begins before both, it has to wait until the late ones have caught up. */
-    private void admit(Watcher watcher, long revision) {
+    private void admit(Watcher watcher, WriteHistory history, long revision) {
         WatchCursor.of(watcher.watch()).startAt(revision);
         if (watcher.watch().notifiedRevision() < begin) {
             watcher.skip(new AtomicLong(begin), begin);
+        } else if (history.isForeign(watcher.watch().notifiedRevision())) {
+            watcher.skip(new AtomicLong(revision), Long.MAX_VALUE);
         }
         if (!current.add(watcher, revision)
                 && !late.add(watcher, watcher.watch().notifiedRevision())) {

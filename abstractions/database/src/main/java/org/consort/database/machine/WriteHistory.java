@@ -4,9 +4,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,9 @@ final class WriteHistory {
      */
     private final Map<RowVersions, RowVersion> retained = new LinkedHashMap<>();
 
+    /** The revisions between each key and its value, both excluded, were skipped when a line began. */
+    private final NavigableMap<Long, Long> skipped = new ConcurrentSkipListMap<>();
+
     private volatile long first;
     private volatile long next;
     private volatile long floor;
@@ -73,6 +78,23 @@ final class WriteHistory {
     /** This member has all writes after this revision. */
     long lastDropped() {
         return lastDropped;
+    }
+
+    /** Notes that no revision lies between these two. Up to 1, revisions stand for the empty database of any group. Group's thread. */
+    void skip(long last, long following) {
+        if (following > Math.max(1, last) + 1) {
+            skipped.put(Math.max(1, last), following);
+        }
+    }
+
+    NavigableMap<Long, Long> skipped() {
+        return skipped;
+    }
+
+    /** Whether a revision can only come from another line. Its reader may have seen writes that this history lacks. */
+    boolean isForeign(long revision) {
+        Map.Entry<Long, Long> gap = skipped.lowerEntry(revision);
+        return gap != null && revision < gap.getValue();
     }
 
     /** How many writes are kept. */

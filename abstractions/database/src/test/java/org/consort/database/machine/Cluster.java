@@ -15,7 +15,11 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     static final long HEAP_BYTES = 16L << 20;
 
     Cluster(int members) {
-        super(members);
+        this(members, 0);
+    }
+
+    Cluster(int members, long foundedMillis) {
+        super(members, foundedMillis);
         start();
     }
 

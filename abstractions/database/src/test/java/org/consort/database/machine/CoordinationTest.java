@@ -2,6 +2,7 @@ package org.consort.database.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consort.Outcome;
+import org.consort.RejectedException;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
@@ -169,5 +171,59 @@ class CoordinationTest {
 
         assertTrue(
                 cluster.settled(a.lock(LockRequest.exclusive("t", K))).token().index() > before + 1_000_000_000);
+    }
+
+    @Test
+    void a_group_that_is_founded_again_accepts_no_revision_of_the_previous_one() {
+        long old = cluster.settled(a.put("t", K, new byte[1]));
+        Cluster next = new Cluster(1, 1_000);
+        next.settled(next.at(0).create("t"));
+        long written = next.settled(next.at(0).put("t", K, new byte[2]));
+        next.join();
+        Database joiner = next.at(1);
+
+        assertTrue(next.settled(Outcome.of(joiner.putIfRevision("t", K, old, new byte[3])))
+                .isRejected(DatabaseError.CONFLICT));
+        assertEquals(written, joiner.get("t", K).orElseThrow().revision());
+        Transaction unchanged = Transaction.builder()
+                .ifUnchanged("t", KeyRange.prefix("other"), old)
+                .build();
+        assertTrue(next.settled(Outcome.of(joiner.submit(unchanged))).isRejected(DatabaseError.CONFLICT));
+        Transaction scan =
+                Transaction.builder().scanAt(old, "t", KeyRange.all(), 1).build();
+        assertTrue(next.settled(Outcome.of(joiner.submit(scan))).isRejected(DatabaseError.COMPACTED));
+        assertThrows(RejectedException.class, () -> joiner.snapshotAt(old));
+        assertEquals(List.of("compacted"), eventsFrom(next, old + 1));
+        assertEquals(List.of("changed"), eventsFrom(next, 1));
+    }
+
+    @Test
+    void a_new_line_keeps_its_own_past_but_skips_the_revisions_that_it_may_have_lost() {
+        long kept = cluster.settled(a.put("t", K, new byte[1]));
+        long lost = kept + 1;
+        List<String> early = eventsFrom(cluster, lost + 1);
+        cluster.changeLine();
+        cluster.settled(a.putIfRevision("t", K, kept, new byte[2]));
+
+        assertEquals(List.of("changed"), eventsFrom(cluster, kept + 1));
+        assertEquals(List.of("compacted"), eventsFrom(cluster, lost + 1));
+        assertEquals(List.of("compacted"), early);
+    }
+
+    private static List<String> eventsFrom(Cluster of, long first) {
+        List<String> heard = new ArrayList<>();
+        of.at(1).watch(Watch.from(first, "t", KeyRange.all()), new WatchListener() {
+            @Override
+            public void changed(long revision, List<RowEvent> events) {
+                heard.add("changed");
+            }
+
+            @Override
+            public void compacted(long after, long to) {
+                heard.add("compacted");
+            }
+        });
+        of.settle();
+        return heard;
     }
 }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.consort.Registration;
+import org.consort.View;
 import org.consort.database.Database;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
@@ -215,7 +216,7 @@ class WatchesTest {
         other.restore(node.save());
         long fork = index;
         put("a");
-        cluster.changeLine();
+        enterSide(2);
         put("a");
         node.settle();
         for (int i = 1; i <= writes; i++) {
@@ -224,7 +225,7 @@ class WatchesTest {
         }
 
         node.restore(other.save());
-        cluster.changeLine();
+        enterSide(3);
         node.settle();
         database.watch(Watch.from(fork + 1, "t", KeyRange.all()), noted);
         index = fork + writes;
@@ -241,6 +242,12 @@ class WatchesTest {
                         next,
                         next),
                 noted.heard);
+    }
+
+    /** The sides of a partition use the same revisions. */
+    private void enterSide(long line) {
+        node.machine.viewChanged(
+                new View(line, line, index, View.Policy.LAST_SURVIVOR, List.of(), 1, List.of(node.member)));
     }
 
     private static long allocatedBytes() {

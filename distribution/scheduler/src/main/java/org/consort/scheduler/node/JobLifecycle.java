@@ -30,7 +30,7 @@ import org.consort.scheduler.process.ExitStatus;
  */
 final class JobLifecycle {
 
-    /** Placeholder for the index of the log entry that will write the job, which is not known before. */
+    /** Placeholder for the revision of the log entry that will write the job, which is not known before. */
     private static final long THIS_ENTRY = 0;
 
     private JobLifecycle() {}
@@ -39,21 +39,15 @@ final class JobLifecycle {
         return new Job(spec, THIS_ENTRY, QUEUED, Optional.empty(), now, Optional.empty(), OptionalInt.empty(), "");
     }
 
-    /** Returns the job as written by the log entry of this index. */
-    static Job written(Job job, long index) {
+    /** Returns the job as written by the log entry of this revision. */
+    static Job written(Job job, long revision) {
         return new Job(
                 job.spec(),
-                job.index() == THIS_ENTRY ? index : job.index(),
+                job.index() == THIS_ENTRY ? revision : job.index(),
                 job.state(),
                 job.attempt()
-                        .map(last -> last.index() == THIS_ENTRY
-                                ? new Attempt(
-                                        last.number(),
-                                        last.member(),
-                                        index,
-                                        last.token() + index,
-                                        last.started(),
-                                        last.cancelled())
+                        .map(last -> last.token() == THIS_ENTRY
+                                ? new Attempt(last.number(), last.member(), revision, last.started(), last.cancelled())
                                 : last),
                 job.submitted(),
                 job.ended(),
@@ -62,9 +56,9 @@ final class JobLifecycle {
     }
 
     /** A member has taken the job. */
-    static Job begun(Job job, MemberId by, long tokenBase, Instant now) {
+    static Job begun(Job job, MemberId by, Instant now) {
         int number = job.attempt().map(Attempt::number).orElse(0) + 1;
-        return with(job, RUNNING, new Attempt(number, by, THIS_ENTRY, tokenBase, now, false), "");
+        return with(job, RUNNING, new Attempt(number, by, THIS_ENTRY, now, false), "");
     }
 
     /** The command and all its processes have ended. */
@@ -99,7 +93,7 @@ final class JobLifecycle {
         return with(
                 job,
                 RUNNING,
-                new Attempt(last.number(), last.member(), last.index(), last.token(), last.started(), true),
+                new Attempt(last.number(), last.member(), last.token(), last.started(), true),
                 "is being cancelled");
     }
 
@@ -115,12 +109,17 @@ final class JobLifecycle {
      * Whether the member that runs the job has left the group. That is so if a view after the entry that assigned the job does not have the member,
      * or if a view has a later incarnation of its node. An earlier view without the member proves nothing, because the member may have joined since.
      */
-    static boolean isDeserted(Job job, View view) {
+    static boolean isDeserted(Job job, View view, long tokenBase) {
         Attempt last = job.attempt().orElseThrow();
-        boolean isBack = view.member(last.member().name())
-                .filter(now -> now.id().succeeds(last.member()))
+        return hasLeft(last.member(), last.token() - tokenBase, view);
+    }
+
+    /** The same for a member that was in the group at this log index. */
+    static boolean hasLeft(MemberId member, long index, View view) {
+        boolean isBack = view.member(member.name())
+                .filter(now -> now.id().succeeds(member))
                 .isPresent();
-        return isBack || view.index() > last.index() && !view.contains(last.member());
+        return isBack || view.index() > index && !view.contains(member);
     }
 
     static boolean mayStartAgain(Job job) {

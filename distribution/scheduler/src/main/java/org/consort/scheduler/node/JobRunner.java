@@ -230,7 +230,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 slot.cancel();
             }
             slot.status().ifPresent(status -> record(running, status));
-        } else if (isOurs(job) || JobLifecycle.isDeserted(job, view)) {
+        } else if (isOurs(job) || JobLifecycle.isDeserted(job, view, table.tokenBase())) {
             // A job of this member without a slot was started by an earlier scheduler, which was stopped.
             change(running, JobLifecycle.deserted(job, JobTable.now()), Optional.empty());
         }
@@ -316,7 +316,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
      * new revision of the job is the fencing token of the attempt.
      */
     private void take(VersionedJob queued) {
-        Job mine = JobLifecycle.begun(queued.job(), incarnation, table.tokenBase(), JobTable.now());
+        Job mine = JobLifecycle.begun(queued.job(), incarnation, JobTable.now());
         JobSlot slot = new JobSlot();
         slots.put(queued.id(), slot);
         var unused = change(queued, mine, Optional.empty())

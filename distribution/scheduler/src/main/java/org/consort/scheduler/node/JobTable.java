@@ -215,13 +215,13 @@ final class JobTable {
     private CompletableFuture<Job> transact(TransactionContext.Body<Job> body) {
         return prepared()
                 .thenCompose(made -> Outcome.of(database.transact(body)))
-                .thenApply(JobTable::written);
+                .thenApply(this::written);
     }
 
-    private static Job written(Outcome<Job> reply) {
+    private Job written(Outcome<Job> reply) {
         Job job = DatabaseOutcomes.orThrow(reply);
         return reply instanceof Outcome.Done<Job> done
-                ? JobLifecycle.written(job, done.receipt().index())
+                ? JobLifecycle.written(job, tokenBase() + done.receipt().index())
                 : job;
     }
 

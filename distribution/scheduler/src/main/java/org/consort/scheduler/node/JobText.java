@@ -50,7 +50,6 @@ final class JobText {
             out.setProperty("attempt.member", attempt.member().name());
             out.setProperty(
                     "attempt.incarnation", String.valueOf(attempt.member().incarnation()));
-            out.setProperty("attempt.index", String.valueOf(attempt.index()));
             out.setProperty("attempt.token", String.valueOf(attempt.token()));
             out.setProperty("attempt.started", attempt.started().toString());
             out.setProperty("attempt.cancelled", String.valueOf(attempt.cancelled()));
@@ -118,7 +117,6 @@ final class JobText {
         return new Attempt(
                 (int) in.number("number", 1, 1, JobSpec.MAX_COUNT),
                 new MemberId(in.text("member", ""), in.number("incarnation", 0, Long.MIN_VALUE, ANY)),
-                in.number("index", 0, 0, ANY),
                 in.number("token", 0, 0, ANY),
                 instant(in, "started").orElse(Instant.EPOCH),
                 in.flag("cancelled", false));

@@ -59,9 +59,9 @@ class JobLifecycleTest {
         assertEquals(QUEUED, queued.state());
         assertEquals(10, queued.index());
 
-        Job again = JobLifecycle.written(JobLifecycle.begun(queued, A, 1_000, NOW), 40);
+        Job again = JobLifecycle.written(JobLifecycle.begun(queued, A, NOW), 40);
         assertEquals(2, again.attempt().orElseThrow().number());
-        assertEquals(1_040, again.attempt().orElseThrow().token());
+        assertEquals(40, again.attempt().orElseThrow().token());
         assertEquals(LOST, JobLifecycle.deserted(again, NOW).state());
     }
 
@@ -90,12 +90,12 @@ class JobLifecycleTest {
     void only_a_view_behind_the_entry_that_gave_the_job_away_tells_that_the_member_has_gone() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true"), NOW));
 
-        assertFalse(JobLifecycle.isDeserted(running, view(19, "b")), "a may have joined since");
-        assertFalse(JobLifecycle.isDeserted(running, view(21, "a", "b")));
-        assertTrue(JobLifecycle.isDeserted(running, view(21, "b")));
-        Job ofIncarnationBefore =
-                JobLifecycle.written(JobLifecycle.begun(running, new MemberId("a", 6), 1_000, NOW), 30);
-        assertTrue(JobLifecycle.isDeserted(ofIncarnationBefore, view(19, "a", "b")), "a has started a new incarnation");
+        assertFalse(JobLifecycle.isDeserted(running, view(14, "b"), 5), "a may have joined since");
+        assertFalse(JobLifecycle.isDeserted(running, view(16, "a", "b"), 5));
+        assertTrue(JobLifecycle.isDeserted(running, view(16, "b"), 5));
+        Job ofIncarnationBefore = JobLifecycle.written(JobLifecycle.begun(running, new MemberId("a", 6), NOW), 30);
+        assertTrue(
+                JobLifecycle.isDeserted(ofIncarnationBefore, view(14, "a", "b"), 5), "a has started a new incarnation");
     }
 
     @Test
@@ -114,10 +114,10 @@ class JobLifecycleTest {
                 .after("x", "y")
                 .attempts(3);
         Job queued = JobLifecycle.written(JobLifecycle.submitted(spec, NOW), 10);
-        Job running = JobLifecycle.written(JobLifecycle.begun(queued, A, 1_000, NOW), 20);
+        Job running = JobLifecycle.written(JobLifecycle.begun(queued, A, NOW), 20);
 
         assertEquals(queued, read(JobLifecycle.submitted(spec, NOW), 10));
-        assertEquals(running, read(JobLifecycle.begun(queued, A, 1_000, NOW), 20));
+        assertEquals(running, read(JobLifecycle.begun(queued, A, NOW), 20));
         assertEquals(running, read(running, 99));
         Job ended = JobLifecycle.ended(JobLifecycle.cancelled(running, NOW), status(143), NOW);
         assertEquals(ended, read(ended, 99));
@@ -162,7 +162,7 @@ class JobLifecycleTest {
     }
 
     private static Job begun(Job job) {
-        return JobLifecycle.written(JobLifecycle.begun(JobLifecycle.written(job, 10), A, 1_000, NOW), 20);
+        return JobLifecycle.written(JobLifecycle.begun(JobLifecycle.written(job, 10), A, NOW), 20);
     }
 
     private static ExitStatus status(int code) {

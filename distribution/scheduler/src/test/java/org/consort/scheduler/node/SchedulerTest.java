@@ -79,7 +79,7 @@ class SchedulerTest {
         }
         Scheduler scheduler = members.at(0);
         Job queued = get(scheduler.submit(JobSpec.of("true").id("queued").attempts(2)));
-        Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), 0, JobTable.now());
+        Job forged = JobLifecycle.begun(queued, new MemberId("outsider", 1), JobTable.now());
         get(Outcome.of(
                 members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("forged"), JobText.write(forged))));
 

@@ -190,7 +190,7 @@ class CommandProcessTest {
                 spec,
                 41,
                 Job.State.RUNNING,
-                Optional.of(new Job.Attempt(1, new MemberId("a", 1), 2, 42, Instant.EPOCH, false)),
+                Optional.of(new Job.Attempt(1, new MemberId("a", 1), 42, Instant.EPOCH, false)),
                 Instant.EPOCH,
                 Optional.empty(),
                 OptionalInt.empty(),

@@ -65,7 +65,7 @@ public class DatabaseWrites {
     public ByteBuffer compareAndPut() {
         row = (int) ((row + 7_919L) % rows);
         ByteBuffer answer = apply(RequestCodec.putIf(TABLE, Key.of(row), revisions[row], value));
-        if (answer.hasRemaining()) {
+        if (machine.state().store().revision() != index) {
             throw new IllegalStateException("refused");
         }
         revisions[row] = index;

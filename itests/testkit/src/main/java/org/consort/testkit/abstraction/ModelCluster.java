@@ -34,11 +34,17 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
     private final Deque<Runnable> submissions = new ArrayDeque<>();
     private View view;
     private long index = 1;
-    private long line = 1;
+    private long line;
     private int nextOrdinal;
 
     /** Creates a cluster whose first view has this many members. They are named {@code m0}, {@code m1}, and so on. */
     protected ModelCluster(int size) {
+        this(size, 0);
+    }
+
+    /** The same for a group that is founded at this time, in milliseconds since 1970. */
+    protected ModelCluster(int size, long foundedMillis) {
+        line = foundedMillis << Short.SIZE | 1;
         List<Member> members = new ArrayList<>();
         while (members.size() < size) {
             members.add(nextMember());
