@@ -157,9 +157,9 @@ paths:
         - name: after
           in: query
           description: >
-            Resume after the event with this receipt, as EPOCH:INDEX. Browsers send it automatically as Last-Event-ID.
-            Add the line of the last view, as EPOCH:INDEX:LINE, so that the node can always detect that the group was founded again.
-          schema: { type: string, pattern: "^[0-9]+:[0-9]+(:[0-9a-f]{1,16})?$" }
+            Resume after the event with this receipt and the line of its view, as EPOCH:INDEX:LINE. Browsers send it automatically as Last-Event-ID.
+            0:0 asks for all events.
+          schema: { type: string, pattern: "^(0:0|[0-9]+:[0-9]+:[0-9a-f]{1,16})$" }
       responses:
         "200":
           description: An endless stream of events

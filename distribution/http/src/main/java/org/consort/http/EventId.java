@@ -25,10 +25,19 @@ record EventId(Receipt at, OptionalLong line) {
         Matcher parts = WITH_LINE.matcher(text);
         boolean hasLine = parts.matches();
         Receipt at = GroupJson.readReceipt(hasLine ? parts.group(1) : text)
-                .orElseThrow(() -> Query.wrong(
-                        "after", "is '" + text + "', but must be EPOCH:INDEX, such as 3:120, or EPOCH:INDEX:LINE"));
+                .orElseThrow(() ->
+                        Query.wrong("after", "is '" + text + "', but must be EPOCH:INDEX:LINE, or 0:0 for all events"));
         return new EventId(
                 at, hasLine ? OptionalLong.of(Long.parseUnsignedLong(parts.group(2), HEX)) : OptionalLong.empty());
+    }
+
+    /** @throws Problem if this id could stand for different events */
+    EventId requireLine() {
+        if (line.isEmpty() && !at.equals(Receipt.NONE)) {
+            throw Query.wrong(
+                    "after", "has no line: use " + at + ":LINE, with the line of the last 'begin' or 'view' event");
+        }
+        return this;
     }
 
     @Override

@@ -79,23 +79,18 @@ final class EventStreams {
         }
     }
 
-    /** Whether an event is known to belong to the group's present history, as far as its id can tell. */
+    /** Whether an event is known to belong to the group's present history. */
     private static boolean isInHistory(EventId seen, EventBuffer events, ApiRequest request)
             throws InterruptedException {
         Receipt at = seen.at();
-        if (seen.line().isPresent() && seen.equals(events.id(at))) {
-            return true;
+        if (seen.line().isEmpty()) {
+            return at.equals(Receipt.NONE);
         }
-        Receipt end = events.last();
-        // This node may only lag behind the one that the client comes from.
-        if (isBeyond(at, end)
-                && request.await(Outcome.of(request.group().readPoint())).orElse(null)
-                        instanceof Outcome.Done<Receipt> point) {
-            end = new Receipt(
-                    request.group().epoch(),
-                    Math.max(point.receipt().index(), events.last().index()));
+        if (!seen.equals(events.id(at)) && isBeyond(at, events.last())) {
+            // This node may only lag behind the one that the client comes from.
+            var unused = request.await(Outcome.of(request.group().readPoint()));
         }
-        return seen.line().isPresent() ? seen.equals(events.id(at)) : !isBeyond(at, end);
+        return seen.equals(events.id(at));
     }
 
     private static boolean isBeyond(Receipt at, Receipt end) {
@@ -107,8 +102,10 @@ final class EventStreams {
         return apiRequest
                 .query()
                 .text("after")
-                .or(() -> Optional.ofNullable(request.getHeader("Last-Event-ID")))
-                .map(EventId::parse);
+                .map(EventId::parse)
+                .map(EventId::requireLine)
+                .or(() ->
+                        Optional.ofNullable(request.getHeader("Last-Event-ID")).map(EventId::parse));
     }
 
     /** Removes a group. */

@@ -202,14 +202,14 @@ class SlowClientsTest {
         String line = read("GET", "/view", "").get("line").asText();
         read("POST", "/messages", "second");
 
-        for (String id : List.of(seen, seen + ":" + line)) {
-            String events = readUntil(send("GET", "/events?after=" + id, 0, ""), "second");
-            assertTrue(!events.contains("compacted") && !events.contains("first"), events);
-        }
-        for (String id : List.of("1:1000000", "9" + seen, seen + ":abc")) {
-            String events = readUntil(send("GET", "/events?after=" + id, 0, ""), "second");
+        String resumed = readUntil(send("GET", "/events?after=" + seen + ":" + line, 0, ""), "second");
+        assertTrue(!resumed.contains("compacted") && !resumed.contains("first"), resumed);
+        for (String id : List.of("1:1000000", "9" + seen, seen)) {
+            String events = readUntil(send("GET", "/events?after=" + id + ":abc", 0, ""), "second");
             assertTrue(events.contains("compacted") && events.contains("first"), events);
         }
+        String refusal = readUntil(send("GET", "/events?after=" + seen, 0, ""), "\r\n");
+        assertTrue(refusal.startsWith("HTTP/1.1 400"), refusal);
     }
 
     @Test
