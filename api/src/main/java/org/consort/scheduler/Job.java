@@ -40,7 +40,7 @@ public record Job(
         FAILED,
         /** It was cancelled. */
         CANCELLED,
-        /** Its member left the group while it ran, and it may not be started again. Its progress is unknown. */
+        /** Its member left the group or stopped its scheduler while it ran, and it may not be started again. Its progress is unknown. */
         LOST,
         /** It never ran, because a job that it depends on did not succeed. */
         SKIPPED;

@@ -57,7 +57,7 @@ final class JobLifecycle {
 
     /** A member has taken the job. */
     static Job begun(Job job, MemberId by, Instant now) {
-        int number = job.attempt().map(Attempt::number).orElse(0) + 1;
+        int number = starts(job) + 1;
         return with(job, RUNNING, new Attempt(number, by, THIS_ENTRY, now, false), "");
     }
 
@@ -70,10 +70,23 @@ final class JobLifecycle {
         return finished(job, code == 0 ? SUCCEEDED : FAILED, status, now);
     }
 
-    /** Its member has left or lost track of it. It is unknown how far the job came, so it is started again only if its submitter has allowed that. */
+    /** Its member has left. It is unknown how far the job came, so it is started again only if its submitter has allowed that. */
     static Job deserted(Job job, Instant now) {
+        return interrupted(job, "member " + job.attempt().orElseThrow().member().name() + " left the group", now);
+    }
+
+    /** The same if only the member's scheduler has stopped, for example for an update. */
+    static Job stopped(Job job, Instant now) {
+        return interrupted(
+                job,
+                "the scheduler of member "
+                        + job.attempt().orElseThrow().member().name() + " was stopped",
+                now);
+    }
+
+    private static Job interrupted(Job job, String cause, Instant now) {
         Attempt last = job.attempt().orElseThrow();
-        String why = "member " + last.member().name() + " left the group during attempt " + last.number();
+        String why = cause + " during attempt " + last.number();
         if (last.cancelled()) {
             return finished(job, CANCELLED, ExitStatus.because(why), now);
         }
@@ -125,7 +138,11 @@ final class JobLifecycle {
     static boolean mayStartAgain(Job job) {
         return !job.state().isFinal()
                 && !isCancelled(job)
-                && job.attempt().map(Attempt::number).orElse(0) < job.spec().attempts();
+                && starts(job) < job.spec().attempts();
+    }
+
+    static int starts(Job job) {
+        return job.attempt().map(Attempt::number).orElse(0);
     }
 
     static boolean isCancelled(Job job) {

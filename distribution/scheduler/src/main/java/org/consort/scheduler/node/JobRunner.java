@@ -129,7 +129,11 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
     @Override
     public void onView(View view) {
-        wake();
+        thread.execute(() -> {
+            // A job that was refused may have waited for this view.
+            board.in(QUEUED).forEach(queued -> asked.remove(queued.revision()));
+            wake();
+        });
     }
 
     @Override
@@ -188,7 +192,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             }
             board.in(RUNNING).forEach(running -> follow(running, view));
             view.member(incarnation.name())
-                    .ifPresent(self -> board.in(QUEUED).forEach(queued -> consider(queued, self)));
+                    .ifPresent(self -> board.in(QUEUED).forEach(queued -> consider(queued, self, view)));
             forgetOldest();
         }
     }
@@ -230,8 +234,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 slot.cancel();
             }
             slot.status().ifPresent(status -> record(running, status));
-        } else if (isOurs(job) || JobLifecycle.isDeserted(job, view, table.tokenBase())) {
+        } else if (isOurs(job)) {
             // A job of this member without a slot was started by an earlier scheduler, which was stopped.
+            change(running, JobLifecycle.stopped(job, JobTable.now()), Optional.empty());
+        } else if (JobLifecycle.isDeserted(job, view, table.tokenBase())) {
             change(running, JobLifecycle.deserted(job, JobTable.now()), Optional.empty());
         }
     }
@@ -271,7 +277,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    private void consider(VersionedJob queued, Member self) {
+    private void consider(VersionedJob queued, Member self, View view) {
         Job job = queued.job();
         for (String id : job.spec().after()) {
             Optional<Job.State> before = board.get(id).map(known -> known.job().state());
@@ -288,27 +294,35 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         if (isFree
                 && !asked.contains(queued.revision())
                 && job.spec().target().allows(self)
-                && isFromOperator(queued)) {
+                && isAuthorized(queued, view)) {
             take(queued);
         }
     }
 
     /** A job that this member refuses stays queued, since the setting is local. */
-    private boolean isFromOperator(VersionedJob queued) {
-        Optional<MemberId> submitter = table.submitter(queued.job().spec());
-        boolean isAllowed =
-                submitter.map(MemberId::name).filter(group::isOperator).isPresent();
-        if (!isAllowed && table.isLatest(queued)) {
+    private boolean isAuthorized(VersionedJob queued, View view) {
+        Optional<String> refusal = refusal(queued.job(), view);
+        if (refusal.isPresent() && table.isLatest(queued)) {
             asked.add(queued.revision());
             LOG.warn(
                     "group={} job={} does not run here: {}. Cancel it, and submit it at an operator",
                     group.name(),
                     queued.id(),
-                    submitter
-                            .map(by -> "its submitter '" + by.name() + "' is not in security.operators")
-                            .orElse("it was written without the scheduler"));
+                    refusal.get());
         }
-        return isAllowed;
+        return refusal.isEmpty();
+    }
+
+    private Optional<String> refusal(Job job, View view) {
+        Optional<String> submitter = table.submitter(job.spec()).map(MemberId::name);
+        if (submitter.isEmpty()) {
+            return Optional.of("it was written without the scheduler");
+        } else if (!group.isOperator(submitter.get())) {
+            return Optional.of("its submitter '" + submitter.get() + "' is not in security.operators");
+        }
+        return table.attempts().allowStart(job, view)
+                ? Optional.empty()
+                : Optional.of("it was queued again, but the log does not show that its earlier attempts were lost");
     }
 
     /**
@@ -392,7 +406,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return CompletableFuture.anyOf(output, stopped).thenApply(first -> output.getNow(Optional.empty()));
     }
 
-    /** Ends all jobs of this member. When it leaves the group, other members handle them; if it stays, the next scheduler at this node does. */
+    /** Ends all jobs of this member, and reports that. If the group refuses the report, the next scheduler at this node makes it. */
     @Override
     public void close() {
         thread.shutdownNow();
@@ -404,6 +418,43 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             Thread.currentThread().interrupt();
         }
         tree.kill();
+        if (thread.isTerminated()) {
+            reportStopped();
+        }
         stopped.complete(null);
+    }
+
+    /** Reads the table, because the board may lack the last jobs that this member has taken. */
+    private void reportStopped() {
+        try {
+            slots.forEach((id, slot) -> table.known(id)
+                    .filter(known -> known.job().state() == RUNNING && isOurs(known.job()))
+                    .ifPresent(running -> reportStopped(running, slot.status())));
+        } catch (NotExecutedException e) {
+            LOG.warn(
+                    "group={} the scheduler can't report that it has ended its jobs {}: start it again",
+                    group.name(),
+                    slots.keySet(),
+                    e);
+        }
+    }
+
+    private void reportStopped(VersionedJob running, Optional<ExitStatus> status) {
+        Job job = running.job();
+        Job next = status.map(how -> JobLifecycle.ended(job, how, JobTable.now()))
+                .orElseGet(() -> JobLifecycle.stopped(job, JobTable.now()));
+        if (next.state() == QUEUED && !capacity.unprotected() && unprotected.includes(running)) {
+            next = JobLifecycle.lost(job, next.detail(), JobTable.now());
+        }
+        var unused = table.replace(running, next, status.map(ExitStatus::output))
+                .thenAccept(reply -> {
+                    if (!isAnswered(reply)) {
+                        LOG.warn(
+                                "group={} job={} was ended, but is listed as running until this node leaves or starts its scheduler again: {}",
+                                group.name(),
+                                job.id(),
+                                reply);
+                    }
+                });
     }
 }

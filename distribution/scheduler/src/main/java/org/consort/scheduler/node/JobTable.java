@@ -42,7 +42,7 @@ final class JobTable {
 
     static final String JOBS = "scheduler.jobs";
     static final String OUTPUT = "scheduler.output";
-    /** The digest of each job that may still be started. Only its submitter writes this row, whereas any member may rewrite the job. */
+    /** The digest of each job that may still be started. Only its submitter writes this row, whereas any member may rewrite the job. Also has the {@link AttemptRows}. */
     static final String SUBMISSIONS = "scheduler.submissions";
 
     /** The maximum number of jobs, including finished ones. */
@@ -51,9 +51,15 @@ final class JobTable {
     private static final Logger LOG = LoggerFactory.getLogger(JobTable.class);
 
     private final Database database;
+    private final AttemptRows attempts;
 
     JobTable(Database database) {
         this.database = database;
+        this.attempts = new AttemptRows(database);
+    }
+
+    AttemptRows attempts() {
+        return attempts;
     }
 
     /** Creates the tables if they do not exist. */
@@ -112,6 +118,7 @@ final class JobTable {
             refuseIfFull();
             spec.after().forEach(id -> hold(session, id));
             session.put(SUBMISSIONS, Key.of(spec.id()), JobText.digest(spec));
+            AttemptRows.create(session, spec.id());
             return write(session, JobLifecycle.submitted(spec, now()));
         });
     }
@@ -155,6 +162,8 @@ final class JobTable {
                 Transaction.builder().ifRevision(JOBS, key, was.revision()).put(JOBS, key, JobText.write(next));
         if (!JobLifecycle.mayStartAgain(next)) {
             all.delete(SUBMISSIONS, key);
+        } else {
+            attempts.record(all, was, next);
         }
         output.ifPresent(written -> all.put(OUTPUT, key, bytes(written)));
         return Outcome.of(database.submit(all.build()));
@@ -168,6 +177,7 @@ final class JobTable {
             all.ifRevision(JOBS, key, each.revision())
                     .delete(JOBS, key)
                     .delete(SUBMISSIONS, key)
+                    .delete(SUBMISSIONS, KeyRange.prefix(AttemptRows.prefix(each.id())))
                     .delete(OUTPUT, key);
         }
         return Outcome.of(database.submit(all.build()));
@@ -202,6 +212,11 @@ final class JobTable {
     /** Watches all changes of jobs, from the oldest that is still available. */
     Registration watch(WatchListener listener) {
         return database.watch(Watch.from(1, JOBS, KeyRange.all()), listener);
+    }
+
+    /** A job in this member's current state, which may be outdated. */
+    Optional<VersionedJob> known(String id) {
+        return database.get(JOBS, Key.of(id)).flatMap(JobTable::version);
     }
 
     /** All jobs in this member's current state, which may be outdated. */

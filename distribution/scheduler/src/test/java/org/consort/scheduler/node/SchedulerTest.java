@@ -19,6 +19,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -118,6 +119,57 @@ class SchedulerTest {
         for (String id : List.of("added", "altered", "own")) {
             assertEquals(Job.State.QUEUED, get(operator.job(id)).orElseThrow().state(), id);
         }
+    }
+
+    @Test
+    void a_member_that_is_no_operator_cannot_repeat_a_job_whose_member_is_alive() throws Exception {
+        members.close();
+        members = new TestMembers(folder, "a", new Capacity(3, true, KEPT), NONE, NONE, NONE);
+        Scheduler operator = members.at(0);
+        JobTable intruder = new JobTable(members.group(3).get(Database.class));
+        List<String> ids = List.of("reset", "requeued", "seized");
+        for (String id : ids) {
+            get(operator.submit(JobSpec.of("sleep", "1000").id(id).attempts(3)));
+            await(id, RUNNING);
+        }
+        members.scheduler(0).resize(NONE);
+
+        get(intruder.change("reset", job -> JobLifecycle.submitted(job.spec(), JobTable.now())));
+        for (VersionedJob job : get(intruder.jobs())) {
+            if (!job.id().equals("reset")) {
+                Job next = job.id().equals("seized")
+                        ? JobLifecycle.begun(job.job(), members.group(3).self(), JobTable.now())
+                        : JobLifecycle.deserted(job.job(), JobTable.now());
+                get(intruder.replace(job, next, Optional.empty())).orThrow();
+            }
+        }
+        members.leave(3);
+        await("seized", QUEUED);
+        members.scheduler(1).resize(new Capacity(4, true, KEPT));
+        get(operator.submit(JobSpec.of("true").id("last")));
+        get(operator.finished("last"));
+
+        for (String id : ids) {
+            assertEquals(QUEUED, get(operator.job(id)).orElseThrow().state(), id);
+        }
+    }
+
+    @Test
+    void a_scheduler_that_stops_reports_the_jobs_that_it_ends() throws Exception {
+        Scheduler scheduler = members.at(2);
+        members.scheduler(1).resize(NONE);
+        JobSpec spec = JobSpec.shell("echo up >> " + folder + "/runs; [ $CONSORT_ATTEMPT = 2 ] || exec sleep 1000");
+        get(scheduler.submit(spec.id("once")));
+        get(scheduler.submit(spec.id("again").attempts(2)));
+        AWAIT.until("both run at a", () -> lines("runs").size() == 2);
+
+        members.scheduler(0).close();
+        members.scheduler(1).resize(TWO);
+
+        Job lost = get(scheduler.finished("once"));
+        assertEquals(LOST, lost.state());
+        assertEquals("the scheduler of member a was stopped during attempt 1", lost.detail());
+        assertEquals(SUCCEEDED, get(scheduler.finished("again")).state());
     }
 
     @Test
