@@ -17,7 +17,7 @@ import org.consort.RejectedException;
  * <p><b>Failures.</b> An operation succeeds at all members or at none. If a member crashes, leaves the view or closes the communicator, all others get
  * the same {@link RejectedException} from the same operation, and from all later ones. Its code is a {@link CollectiveError}. {@link #recover} then
  * returns the communicator with which they continue. A member that is itself excluded from the group gets an {@link OutcomeUnknownException}, and has
- * lost its rank.
+ * lost its rank. So does a member whose bundle of this model is updated.
  *
  * <p><b>Data</b> is an array of {@code byte}, {@code short}, {@code int}, {@code long}, {@code float} or {@code double}, or the remaining elements of
  * the corresponding {@link java.nio.Buffer}. It may have up to {@link #DATA_LIMIT_BYTES}, and is copied before the call returns. A result is a new

@@ -1,6 +1,7 @@
 package org.consort.spi.model;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.Outcome;
 
@@ -36,6 +37,14 @@ public interface Model {
      *     tasks for the group's thread
      */
     StateMachine machine(StateMachineContext context);
+
+    /**
+     * Passes a map that all versions of this model share at this node. Use it for local data that must survive a bundle update, even if the
+     * member is excluded meanwhile. Called once, before any registration or state machine.
+     *
+     * @param shared no value may refer to a class of the model's bundle
+     */
+    default void attach(ConcurrentMap<String, Object> shared) {}
 
     /**
      * Detaches this version from its users for a bundle update, and returns the results that API methods keep returning until the next

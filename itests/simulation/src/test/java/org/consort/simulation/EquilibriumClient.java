@@ -22,6 +22,7 @@ final class EquilibriumClient {
     private final Group group;
     private final SeededRandom random;
     private final String name;
+    private int proposals;
     private Optional<Agreements> agreements = Optional.empty();
 
     /** The agreements that it takes part in. */
@@ -89,7 +90,8 @@ final class EquilibriumClient {
         double number = random.between(-50, 50);
         switch (random.below(6)) {
             case 0, 1 -> {
-                Map<String, Long> value = Map.of("n" + random.below(12), random.between(-9, 9));
+                String prefix = all.hasUniqueNames ? name + "/" + proposals++ + "/" : "n";
+                Map<String, Long> value = Map.of(prefix + random.below(12), random.between(-9, 9));
                 all.latticeAgreement.proposed(value);
                 to.seen().propose(value);
                 all.included.proposed(name, value);

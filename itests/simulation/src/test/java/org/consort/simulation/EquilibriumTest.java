@@ -66,6 +66,24 @@ class EquilibriumTest {
     }
 
     @Test
+    void a_node_that_is_excluded_during_an_update_keeps_its_proposals() {
+        // With this seed, the simulator chooses this model for the update.
+        long seed = 1;
+        String who = RandomSchedules.name(1);
+        EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, EquilibriumFlaw.NONE);
+        equilibrium.hasUniqueNames = true;
+        SimResult result = run(
+                equilibrium,
+                schedule(seed, false)
+                        .faults(
+                                new Schedule.Timed(300, new Fault.Split(Set.of(who), 1_000)),
+                                new Schedule.Timed(700, new Fault.Replace(who, Fault.Part.MODEL, 1_000))));
+
+        result.orThrow("EquilibriumTest");
+        assertEquals(Optional.empty(), equilibrium.violation(result.history().alive()));
+    }
+
+    @Test
     @Tag("full")
     void each_kind_passes_fresh_seeds() {
         Seeds.fresh("equilibrium", 4).forEach(seed -> pass(new EquilibriumWorkload(seed, EquilibriumFlaw.NONE), seed));
@@ -114,20 +132,11 @@ class EquilibriumTest {
         for (long left = faulty ? random.between(0, 6) : 0; left > 0; left--) {
             faults.add(new Schedule.Timed(random.between(50, FAULTS_MILLIS), fault(random)));
         }
-        if (faults.stream().anyMatch(EquilibriumTest::mayExclude)) {
-            // A member that is excluded while the model is away loses what it proposed, as the documentation says.
-            faults.removeIf(each -> each.fault() instanceof Fault.Replace);
-        }
+
         faults.sort(Comparator.comparingLong(Schedule.Timed::atMillis));
         return Schedule.quiet(seed, MEMBERS)
                 .load(new Schedule.Load(MILLIS, 100_000, 100, 0.8))
                 .faults(faults.toArray(new Schedule.Timed[0]));
-    }
-
-    private static boolean mayExclude(Schedule.Timed each) {
-        return each.fault() instanceof Fault.Pause
-                || each.fault() instanceof Fault.Split
-                || each.fault() instanceof Fault.FalseSuspicion;
     }
 
     /** No fault hits the oldest member: what was not settled is lost with the members that know of it, so one of them has to remain. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 import org.consort.Group;
 import org.consort.MemberId;
@@ -38,6 +39,9 @@ final class EquilibriumWorkload extends WrappedFactory {
     private final EquilibriumFlaw flaw;
     private final SeededRandom random;
     private final double loss;
+
+    /** Whether each proposal to the map has its own name, so that a later one can't hide its loss. */
+    boolean hasUniqueNames;
 
     EquilibriumWorkload(long seed, EquilibriumFlaw flaw) {
         super(new EquilibriumFactory());
@@ -85,6 +89,11 @@ final class EquilibriumWorkload extends WrappedFactory {
             @Override
             public Object api() {
                 return model.api();
+            }
+
+            @Override
+            public void attach(ConcurrentMap<String, Object> shared) {
+                model.attach(shared);
             }
 
             @Override

@@ -1,6 +1,7 @@
 package org.consort.simulation;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
@@ -37,6 +38,11 @@ abstract class WrappedFactory implements ModelFactory {
             @Override
             public StateMachine machine(StateMachineContext context) {
                 return machine.apply(context);
+            }
+
+            @Override
+            public void attach(ConcurrentMap<String, Object> shared) {
+                model.attach(shared);
             }
 
             @Override

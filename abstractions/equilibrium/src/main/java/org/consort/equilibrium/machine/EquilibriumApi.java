@@ -114,7 +114,7 @@ final class EquilibriumApi implements Equilibrium {
             }
             copy.put(text, given);
         });
-        return NumberMap.of(copy);
+        return copy;
     }
 
     /** Runs a task on the current state machine. If another machine replaces it meanwhile, the task runs on that one too. */

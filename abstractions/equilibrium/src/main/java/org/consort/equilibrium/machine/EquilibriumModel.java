@@ -1,6 +1,7 @@
 package org.consort.equilibrium.machine;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
@@ -26,6 +27,11 @@ final class EquilibriumModel implements Model {
     @Override
     public StateMachine machine(StateMachineContext context) {
         return new EquilibriumStateMachine(context, registry, gapNanos);
+    }
+
+    @Override
+    public void attach(ConcurrentMap<String, Object> shared) {
+        registry.proposals().attach(shared);
     }
 
     @Override

@@ -270,9 +270,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     private void takeUp(AgreementState agreement) {
         AgreementLog log = agreement.log();
         LocalProposals proposals = registry.proposals();
-        Optional<Object> known = agreement.exchange().proposed();
-        known.ifPresent(value -> proposals.adopt(log.name(), log.kind(), value));
-        Optional<Object> more = known.isPresent()
+        Optional<Object> more = agreement.exchange().proposed().isPresent()
                 ? proposals.takeFresh(log.name(), log.kind())
                 : proposals.take(log.name(), log.kind());
         more.ifPresent(agreement::propose);
@@ -330,6 +328,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     @Override
     protected Snapshot capture() {
+        registry.proposals().captured();
         return new StateSnapshot(state);
     }
 

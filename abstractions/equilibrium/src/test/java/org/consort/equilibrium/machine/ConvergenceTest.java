@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.equilibrium.Agreement;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.AgreementStatus;
@@ -36,6 +38,32 @@ class ConvergenceTest {
             assertEquals(Map.of("n0", 1L, "n1", 1L, "n2", 1L, "n3", 1L, "top", 3L), now.value());
             assertEquals(List.of(0.0, 4, true), List.of(now.spread(), now.contributors(), now.isSettled()));
         }
+    }
+
+    @Test
+    void an_update_keeps_a_proposal_from_after_its_snapshot_and_repeats_no_earlier_one() {
+        Cluster cluster = new Cluster(2);
+        ConcurrentMap<String, Object> shared = new ConcurrentHashMap<>();
+        Cluster.Node old = cluster.nodes.get(0);
+        old.model.attach(shared);
+        List<Agreement<Double>> level = open(cluster, "level", new Midpoint(0.001));
+        List<Agreement<Double>> load = open(cluster, "load", new Average(0.001));
+        level.get(0).propose(0.0);
+        level.get(1).propose(8.0);
+        load.get(0).propose(1.0);
+        cluster.settle();
+        AgreementStatus<Double> before = level.get(1).status().orElseThrow();
+
+        cluster.replace(0, next -> {
+            // The old version takes this proposal after its snapshot, and tells nobody.
+            old.isCut = true;
+            load.get(0).propose(2.0);
+            next.model.attach(shared);
+        });
+        cluster.settle();
+
+        assertEquals(2.0, load.get(1).status().orElseThrow().value());
+        assertEquals(before, level.get(1).status().orElseThrow());
     }
 
     @Test

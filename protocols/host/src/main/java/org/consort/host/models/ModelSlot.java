@@ -2,6 +2,8 @@ package org.consort.host.models;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.host.wire.Entries;
@@ -23,6 +25,7 @@ public final class ModelSlot {
     private Optional<ModelFactory> factory;
     private Optional<Model> model;
     private Object api;
+    private final ConcurrentMap<String, Object> shared = new ConcurrentHashMap<>();
 
     /**
      * Creates the model for the first time.
@@ -37,6 +40,7 @@ public final class ModelSlot {
         this.group = group;
         this.wireVersion = factory.wire();
         Model made = factory.create(settings, group);
+        made.attach(shared);
         this.factory = Optional.of(factory);
         this.model = Optional.of(made);
         this.api = made.api();
@@ -100,6 +104,7 @@ public final class ModelSlot {
      */
     public synchronized void enter(ModelFactory next) {
         Model made = next.create(settings, group);
+        made.attach(shared);
         factory = Optional.of(next);
         model = Optional.of(made);
         wireVersion = next.wire();
