@@ -989,7 +989,7 @@ paths:
                 required: [revision, features, problems]
                 additionalProperties: false
                 properties:
-                  revision: { type: integer, description: "The number of committed deployments" }
+                  revision: { type: integer, description: "Grows with each committed deployment" }
                   features: { type: array, items: { $ref: "#/components/schemas/Feature" } }
                   problems: { $ref: "#/components/schemas/FeatureProblems" }
         default: { $ref: "#/components/responses/Problem" }

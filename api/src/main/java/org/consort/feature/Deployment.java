@@ -39,7 +39,7 @@ public record Deployment(
         UPDATE,
         /** Removes a feature. */
         REMOVE,
-        /** Brings back the features that a node has on disk, after the group was founded again. Nodes submit this automatically. */
+        /** Brings back the features that a node has on disk, after the group has lost them. Nodes submit this automatically. */
         RESTORE
     }
 

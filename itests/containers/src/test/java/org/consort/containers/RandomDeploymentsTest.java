@@ -271,7 +271,8 @@ class RandomDeploymentsTest {
         long decided = Long.parseLong(group.awaitIdle(members).get("revision"));
         if (answer == Answer.COMMITTED || (answer == Answer.UNKNOWN && decided > revision)) {
             installed = change.appliedTo(installed);
-            revision++;
+            // The first revision is the time at which the group was founded.
+            revision = revision == 0 ? Math.max(1, decided) : revision + 1;
         }
         assertEquals(List.of(), group.differences(inventories, installed.values()), change + ": " + answer);
         assertEquals(revision, decided, "the number of committed deployments");

@@ -38,8 +38,7 @@ import org.consort.spi.feature.StoredFeatures;
  *
  * <ol>
  *   <li>At the founding, a disk with the highest revision lacks it. Disks are all that is left, and revisions are all that orders them.
- *       Either every disk that stored the commit is lost, or none did and the result said so, or the second case has created two sets of
- *       features that do not descend from each other.
+ *       Either every disk that stored the commit is lost, or none did and the result said so, or the second case has replaced it.
  *   <li>An operator's change starts before the commit is restored. The new group can't know what is on a disk that has not been read, and
  *       to wait for every disk would block it forever if one is gone. The change is based on the features without the commit, and one of
  *       the two must be given up.
@@ -54,6 +53,11 @@ final class FeaturesChecker {
     static final class Line {
         /** Whether members were asked to start an operator's change. */
         boolean hasChanged;
+        /** A restore is allowed until a change starts that was submitted after the group was last founded or forced. Both are log indexes. */
+        private long lastChange;
+
+        private long lastRestart;
+        private long lineMillis;
 
         private final Map<Long, List<Object>> states = new HashMap<>();
         private final Map<Long, List<Member>> views = new HashMap<>();
@@ -169,6 +173,10 @@ final class FeaturesChecker {
                     () -> "Agreement: at " + at.index + ", " + at.self + " has " + state + ", not " + first);
             return;
         }
+        if (at.lineMillis != line.lineMillis) {
+            line.lineMillis = at.lineMillis;
+            line.lastRestart = at.index;
+        }
         at.node().process.trace(() -> "applies " + at.index + ": " + api.current() + " " + api.members());
         history.stream().skip(Math.max(0, history.size() - 1)).forEach(ended -> advanced(ended, at));
         api.current().ifPresent(current -> advanced(current, at));
@@ -181,7 +189,10 @@ final class FeaturesChecker {
         Line line = at.line();
         FeaturesDeployment deployment = line.deployments.computeIfAbsent(next.id(), id -> began(next, at));
         boolean commits = deployment.advanced(next, at);
-        if (next.action() != Action.RESTORE && !line.hasChanged && (commits || next.phase() == Phase.STARTING)) {
+        if (next.action() != Action.RESTORE
+                && line.lastChange < line.lastRestart
+                && (commits || next.phase() == Phase.STARTING)) {
+            line.lastChange = next.id();
             line.hasChanged = true;
             giveUpCommitsOutside(line.replayed);
         }
@@ -192,7 +203,7 @@ final class FeaturesChecker {
         line.replayed = deployment.after.orElse(at.features.installed());
         if (next.action() == Action.RESTORE) {
             require(
-                    !line.hasChanged
+                    line.lastChange < line.lastRestart
                             && ancestors.containsKey(line.replayed)
                             && line.replayed.revision() > deployment.before.revision(),
                     () -> "Durability: restores " + line.replayed + " over " + deployment.before);
@@ -217,13 +228,13 @@ final class FeaturesChecker {
                                         && each.change.isDryRun() == first.dryRun())
                                 .isPresent(),
                 () -> "Outcome: no open request for " + first);
-        FeaturesDeployment deployment = new FeaturesDeployment(
-                this, first, before, request.map(each -> replay(before, each.change, at.sender)));
+        FeaturesDeployment deployment =
+                new FeaturesDeployment(this, first, before, request.map(each -> replay(before, each.change, at)));
         request.ifPresent(each -> each.deployment = Optional.of(deployment));
         return deployment;
     }
 
-    private FeatureSet replay(FeatureSet before, FeatureChange change, MemberId submitter) {
+    private FeatureSet replay(FeatureSet before, FeatureChange change, FeaturesReplica at) {
         Optional<FeatureDefinition> previous = before.get(change.name());
         require(
                 previous.isEmpty() == (change.action() == Action.INSTALL),
@@ -234,8 +245,8 @@ final class FeaturesChecker {
                 change.where().or(() -> previous.map(FeatureDefinition::where)).orElse("");
         change.archive()
                 .ifPresent(archive ->
-                        features.add(archive.definition().withWhere(where).withSubmitter(submitter.name())));
-        return new FeatureSet(before.revision() + 1, features);
+                        features.add(archive.definition().withWhere(where).withSubmitter(at.sender.name())));
+        return new FeatureSet(Math.max(before.revision(), at.lineMillis) + 1, features);
     }
 
     // ---- runtimes

@@ -46,6 +46,9 @@ final class FeaturesReplica implements StateMachine {
     /** The member that founded the group. It identifies the log, and travels with the snapshots. */
     private String founder = "";
 
+    /** The time at which the line of the last view began. */
+    long lineMillis;
+
     FeaturesReplica(FeaturesRun run, Model model, StateMachineContext context, SeededRandom random) {
         this.run = run;
         this.context = context;
@@ -124,6 +127,7 @@ final class FeaturesReplica implements StateMachine {
         // The first view may be older than the snapshot, so the state does not belong to its index.
         index = view.isEmpty() ? -1 : next.index();
         view = next.members();
+        lineMillis = View.startMillis(next.line());
         founder = founder.isEmpty() ? next.oldest().id().toString() : founder;
         node().serve(this);
         machine.viewChanged(next);

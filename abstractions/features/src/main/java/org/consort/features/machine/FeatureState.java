@@ -46,8 +46,17 @@ final class FeatureState {
     private List<Deployment> history = List.of();
     private List<Member> view = List.of();
 
-    /** True until members start a change that an operator has made. Until then, the newest features on any node's disk are the group's. */
+    /**
+     * True until members start a change that an operator has made since {@link #restartIndex}. Until then, the newest features on any node's disk
+     * are the group's.
+     */
     private boolean restorable = true;
+
+    private long line;
+    /** The last view before which the group may have lost deployments. */
+    private long restartIndex;
+    /** The time of that view. Revisions continue from it, so they exceed the lost ones, which may still be on a disk. */
+    private long restartMillis;
 
     /** What users can query. Immutable. */
     record Summary(
@@ -113,7 +122,8 @@ final class FeatureState {
         Stream<FeatureDefinition> others =
                 installed.features().stream().filter(each -> !each.name().equals(name));
         return new FeatureSet(
-                installed.revision() + 1, Stream.concat(others, next.stream()).toList());
+                Math.max(installed.revision(), restartMillis) + 1,
+                Stream.concat(others, next.stream()).toList());
     }
 
     /** A version that no member runs can't be checked. Usually its condition has a typing error. */
@@ -196,6 +206,12 @@ final class FeatureState {
     }
 
     void viewChanged(View next) {
+        if (next.restartsAfter(line)) {
+            restorable = true;
+            restartIndex = next.index();
+            restartMillis = View.startMillis(next.line());
+        }
+        line = next.line();
         view = next.members();
         statuses.keySet().stream()
                 .filter(member -> !next.contains(member))
@@ -213,7 +229,7 @@ final class FeatureState {
         while (rollout.isPresent() && rollout.get().advance(participants(rollout.get()), index)) {
             Rollout current = rollout.get();
             switch (current.phase()) {
-                case STARTING -> restorable &= current.action() == Action.RESTORE;
+                case STARTING -> restorable &= current.action() == Action.RESTORE || current.id() < restartIndex;
                 case COMMITTING -> installed = current.proposed();
                 case COMMITTED, ROLLED_BACK -> ended.accept(end(current));
                 default -> {}
@@ -290,7 +306,7 @@ final class FeatureState {
     Snapshot capture() {
         ByteWriter out = new ByteWriter();
         FeatureCodec.write(out, installed);
-        out.putFlag(restorable);
+        out.putFlag(restorable).putLong(line).putLong(restartIndex).putLong(restartMillis);
         out.putList(
                 statuses.values(),
                 (to, each) -> to.putId(each.member()).putLong(each.revision()).putText(each.problem()));
@@ -309,6 +325,9 @@ final class FeatureState {
         FeatureState read = new FeatureState();
         read.installed = FeatureCodec.read(in);
         read.restorable = in.getFlag();
+        read.line = in.getLong();
+        read.restartIndex = in.getCounter();
+        read.restartMillis = in.getCounter();
         in.getList(Integer.MAX_VALUE, from -> new MemberStatus(from.getId(), from.getLong(), from.getText()))
                 .forEach(status -> read.statuses.put(status.member(), status));
         read.history = List.copyOf(in.getList(HISTORY_RECORDS, FeatureState::readDeployment));

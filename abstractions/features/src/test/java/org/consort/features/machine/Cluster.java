@@ -43,7 +43,11 @@ final class Cluster extends ModelCluster<Cluster.Node> {
 
     /** Creates members without runtimes. */
     Cluster(int size) {
-        super(size);
+        this(size, 0);
+    }
+
+    Cluster(int size, long foundedMillis) {
+        super(size, foundedMillis);
         start();
     }
 

@@ -305,6 +305,42 @@ class DeploymentTest {
     }
 
     @Test
+    void a_group_that_continues_from_an_older_copy_restores_the_features_that_it_has_lost() {
+        installOne();
+        cluster.submit(update(TWO)).join();
+        var newer = cluster.node(0).disk;
+
+        cluster = Cluster.ready(1);
+        installOne();
+        cluster.changeLine();
+        Node joiner = cluster.join();
+        joiner.disk = newer;
+        joiner.attach();
+        cluster.settle();
+        assertAllRun(RUNS_TWO);
+    }
+
+    @Test
+    void a_disk_with_more_deployments_does_not_undo_one_of_a_later_group() {
+        installOne();
+        cluster.submit(update(TWO)).join();
+        var older = cluster.node(0).disk;
+
+        cluster = new Cluster(1, 1_000);
+        cluster.node(0).attach();
+        cluster.settle();
+        installOne();
+        var newer = cluster.node(0).disk;
+
+        cluster = new Cluster(2, 2_000);
+        cluster.node(0).disk = newer;
+        cluster.node(1).disk = older;
+        cluster.nodes.forEach(Node::attach);
+        cluster.settle();
+        assertAllRun(RUNS_ONE);
+    }
+
+    @Test
     void a_founder_that_can_not_read_its_disk_does_not_suggest_a_change_that_would_be_refused() {
         cluster = new Cluster(1);
         cluster.node(0).fails = "read"::equals;
