@@ -34,6 +34,9 @@ final class ExpiringRows {
 
     private long recoveryRevision;
     private long shortestMillis = NO_REPORT;
+    /** The clock that is furthest ahead among those reports. */
+    private long reportedClockMillis;
+
     private long clockMillis;
 
     boolean isEmpty() {
@@ -85,6 +88,7 @@ final class ExpiringRows {
         awaited.clear();
         view.members().forEach(member -> awaited.add(member.id()));
         recoveryRevision = revision;
+        reportedClockMillis = 0;
         shortestMillis = NO_REPORT;
     }
 
@@ -101,13 +105,14 @@ final class ExpiringRows {
             age(revision, millis);
         } else if (awaited.remove(member)) {
             shortestMillis = Math.min(shortestMillis, millis);
-            clockMillis = nowMillis;
+            reportedClockMillis = Math.max(reportedClockMillis, nowMillis);
             ageIfAllReported();
         }
     }
 
     private void ageIfAllReported() {
         if (awaited.isEmpty() && shortestMillis != NO_REPORT) {
+            clockMillis = reportedClockMillis;
             age(recoveryRevision, shortestMillis);
         }
     }
@@ -132,7 +137,10 @@ final class ExpiringRows {
 
     /** Writes everything but the rows. */
     void write(ByteWriter out) {
-        out.putLong(clockMillis).putLong(recoveryRevision).putLong(shortestMillis);
+        out.putLong(clockMillis)
+                .putLong(recoveryRevision)
+                .putLong(shortestMillis)
+                .putLong(reportedClockMillis);
         out.putList(List.copyOf(awaited), ByteWriter::putId).putInt(ages.size());
         ages.forEach((revision, age) -> out.putLong(revision).putLong(age));
     }
@@ -142,6 +150,7 @@ final class ExpiringRows {
         clockMillis = in.getLong();
         recoveryRevision = in.getLong();
         shortestMillis = in.getLong();
+        reportedClockMillis = in.getLong();
         awaited.addAll(in.getList(Short.MAX_VALUE, ByteReader::getId));
         for (int left = in.getInt(0, Integer.MAX_VALUE); left > 0; left--) {
             ages.put(in.getLong(), in.getLong(0, Long.MAX_VALUE));

@@ -105,4 +105,17 @@ class OutageTest {
 
         assertTrue(has("old"));
     }
+
+    @Test
+    void a_slow_clock_that_reports_last_does_not_lengthen_the_next_outage() {
+        cluster.restart();
+        advanceClocks(7200, 7200, 0);
+        cluster.settle();
+        cluster.restart();
+        advanceClocks(7201, 7201, 0);
+        cluster.crash(2);
+        cluster.tick(1);
+
+        assertTrue(has("old"));
+    }
 }
