@@ -123,6 +123,9 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         enter();
         registry.reaches(this, view);
         members = view.members();
+        if (view.contains(self())) {
+            handlerRegistry.endReplay();
+        }
         for (PendingChange change : List.copyOf(pending.values())) {
             change.targets().stream()
                     .filter(target -> !view.contains(target.member()))
@@ -185,6 +188,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
                 new HashChain.Facts(receipt, entry.index(), type, entry.sender(), Decision.Status.COMMITTED),
                 whole,
                 NO_RESULTS.duplicate());
+        handlerRegistry.reached(chain.tip());
         counters.committed.increment();
         return entry.isLocal() ? done.encode() : NOTHING;
     }
@@ -309,6 +313,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         if (!type.equals(HEADS)) {
             handlerRegistry.settle(change, decision);
         }
+        handlerRegistry.reached(chain.tip());
         change.caller()
                 .ifPresent(c -> context().complete(() -> c.complete(new Outcome.Done<>(decision.receipt(), decision))));
         ejectDiverged(change, results);
@@ -317,6 +322,11 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
 
     private void ejectDiverged(PendingChange change, List<Result> results) {
         if (change.proposal().ejects()) {
+            if (results.stream()
+                    .anyMatch(
+                            r -> r.kind() == Result.Kind.DIVERGED && r.member().equals(self()))) {
+                handlerRegistry.distrust();
+            }
             results.stream()
                     .filter(r -> r.kind() == Result.Kind.DIVERGED)
                     .forEach(r -> context()
@@ -345,6 +355,9 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
             chain.restore(saved.tip(), saved.links());
             handlerRegistry.adopt(saved.types());
         });
+        registry.serving()
+                .ifPresent(previous -> handlerRegistry.succeed(
+                        previous.handlers(), previous.chain().tip(), chain.tip()));
         registry.serve(this);
         handlerRegistry.begin();
         restored.ifPresent(saved -> resume(saved.readPending()));

@@ -2,6 +2,7 @@ package org.consort.control.machine;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,16 @@ final class HandlerRegistry {
     /** The keys of the slots, for other threads. */
     private final Set<String> types = ConcurrentHashMap.newKeySet();
 
+    /** The changes whose {@code prepare} was discarded, by index. They need no rollback. */
+    private final Set<Long> unprepared = ConcurrentHashMap.newKeySet();
+
+    /** The handlers that are ahead of this state machine while it replays the log. They get no calls until it has caught up. */
+    private List<RegisteredHandler> ahead = List.of();
+    /** The history that they have seen. */
+    private HashChain.Tip seen = new HashChain.Tip(0, new byte[0]);
+
     private volatile boolean superseded;
+    private volatile boolean distrusted;
     private int backlogBytes;
 
     HandlerRegistry(StateMachineContext context, LocalRegistry registry) {
@@ -91,9 +101,63 @@ final class HandlerRegistry {
                 + " and restart this node";
     }
 
-    /** Another state machine serves the handlers from now on. Steps of this one that have not started are discarded. Any thread. */
+    /** Another state machine serves the handlers from now on. They prepare nothing more for this one, but still get its decisions. Any thread. */
     void supersede() {
         superseded = true;
+    }
+
+    /** This member is being ejected. The next state machine discards the handlers' state, and their queued calls. Any thread. */
+    void distrust() {
+        distrusted = true;
+    }
+
+    private boolean isDiscarded() {
+        return superseded && distrusted;
+    }
+
+    /** Notes which handlers of the previous state machine have seen more than this one's history. Called before {@link #begin}. */
+    void succeed(HandlerRegistry previous, HashChain.Tip itsTip, HashChain.Tip tip) {
+        boolean wasReplaying = !previous.ahead.isEmpty();
+        seen = wasReplaying ? previous.seen : itsTip;
+        if (previous.distrusted || tip.count() >= seen.count()) {
+            ahead = List.of();
+        } else {
+            ahead = wasReplaying
+                    ? previous.ahead
+                    : registry.handlers().stream().filter(previous::isAttached).toList();
+        }
+    }
+
+    private boolean isAttached(RegisteredHandler registered) {
+        HandlerSlot slot = slots.get(registered.type());
+        return slot != null && registered.used().get() && slot.handler().equals(Optional.of(registered.handler()));
+    }
+
+    /** The history has grown. If it is now what the handlers have seen, they continue with their own state. */
+    void reached(HashChain.Tip tip) {
+        if (!ahead.isEmpty() && tip.count() >= seen.count()) {
+            if (!distrusted && Arrays.equals(tip.hash(), seen.hash())) {
+                ahead.stream().filter(registry::has).forEach(this::keepOwnState);
+            }
+            endReplay();
+        }
+    }
+
+    /** The handler restores its own snapshot, which discards the changes that it has only prepared. */
+    private void keepOwnState(RegisteredHandler registered) {
+        String type = registered.type();
+        backlogBytes -= slot(type).miss();
+        missed.remove(type);
+        HandlerSlot slot = HandlerSlot.empty();
+        slot.detach(capture(type, registered.handler()));
+        slots.put(type, slot);
+    }
+
+    /** Attaches the handlers that were ahead. If the group's history does not contain theirs, they get the group's state. */
+    void endReplay() {
+        List<RegisteredHandler> waiting = ahead;
+        ahead = List.of();
+        waiting.forEach(this::attach);
     }
 
     /** A handler was registered. Any thread. */
@@ -142,7 +206,13 @@ final class HandlerRegistry {
         }
         change.preparer(handler);
         ChangeExecution execution = change.execution();
-        post(change.proposal().scope(), () -> answer.accept(prepared(handler, execution)));
+        post(change.proposal().scope(), () -> {
+            if (superseded) {
+                unprepared.add(change.index());
+            } else {
+                answer.accept(prepared(handler, execution));
+            }
+        });
     }
 
     /** Lets the handler commit a decided change, or roll it back if it was prepared here. */
@@ -157,7 +227,11 @@ final class HandlerRegistry {
         } else if (decision.committed()) {
             post(change.proposal().scope(), type, () -> handler.commit(execution, decision));
         } else if (change.preparer().equals(present)) {
-            post(change.proposal().scope(), type, () -> handler.rollback(execution, decision));
+            post(change.proposal().scope(), type, () -> {
+                if (!unprepared.remove(change.index())) {
+                    handler.rollback(execution, decision);
+                }
+            });
         }
     }
 
@@ -203,7 +277,7 @@ final class HandlerRegistry {
         String type = registered.type();
         Handler handler = registered.handler();
         HandlerSlot slot = slot(type);
-        if (slot.missed() || slot.handler().isPresent() || !registry.has(registered)) {
+        if (slot.missed() || slot.handler().isPresent() || !registry.has(registered) || ahead.contains(registered)) {
             return;
         }
         SavedHandlerState kept = slot.kept(type);
@@ -253,7 +327,8 @@ final class HandlerRegistry {
         } else {
             Runnable refuse = () -> state.completeExceptionally(new IllegalStateException(
                     "the handler of '" + type + "' now serves a later incarnation of this member"));
-            registry.executor().post(ChangeScope.whole(type), () -> (superseded ? refuse : take).run(), context::work);
+            registry.executor()
+                    .post(ChangeScope.whole(type), () -> (isDiscarded() ? refuse : take).run(), context::work);
         }
         return state;
     }
@@ -272,10 +347,8 @@ final class HandlerRegistry {
         } catch (Throwable e) {
             // Other members may not have had this error, so this member's state may lack the change.
             counters.handlerFailures.increment();
-            context.eject(
-                    self,
-                    "an inline handler failed with " + e
-                            + ": a class or resource is missing in its bundle or in this JVM");
+            eject("an inline handler failed with " + e
+                    + ": a class or resource is missing in its bundle or in this JVM");
             return new InlineChangeCodec.Done(false, InlineChangeCodec.text(e.toString()));
         }
     }
@@ -297,14 +370,14 @@ final class HandlerRegistry {
     private void post(ChangeScope scope, String type, Runnable step) {
         int unfinished = registry.executor().unfinished();
         if (unfinished > 2 * Limits.STEPS) {
-            context.eject(self, "its handlers are " + unfinished + " steps behind the group");
+            eject("its handlers are " + unfinished + " steps behind the group");
         }
         post(scope, () -> guard(type, step));
     }
 
     private void post(ChangeScope scope, Runnable step) {
         Runnable unlessVoid = () -> {
-            if (!superseded) {
+            if (!isDiscarded()) {
                 step.run();
             }
         };
@@ -317,10 +390,19 @@ final class HandlerRegistry {
             step.run();
         } catch (Throwable e) {
             counters.handlerFailures.increment();
-            context.eject(
-                    self,
-                    "handler of change type '" + type + "' failed in a step that must not "
-                            + "fail, so this member's state can't be trusted: " + e);
+            eject("handler of change type '" + type + "' failed in a step that must not "
+                    + "fail, so this member's state can't be trusted: " + e);
+        }
+    }
+
+    /** Ejects the present incarnation, which may have taken over the handlers' state from this one. Any thread. */
+    private void eject(String why) {
+        if (!isDiscarded()) {
+            distrust();
+            HandlerRegistry present =
+                    registry.serving().map(ControlStateMachine::handlers).orElse(this);
+            present.distrust();
+            present.context.eject(present.self, why);
         }
     }
 
@@ -333,7 +415,7 @@ final class HandlerRegistry {
         }
         slot.keep(committed);
         backlogBytes += committed.sizeBytes();
-        if (backlogBytes > Limits.BACKLOG_BYTES || !slots.containsKey(type)) {
+        if (backlogBytes > (ahead.isEmpty() ? Limits.BACKLOG_BYTES : Limits.REPLAY_BYTES) || !slots.containsKey(type)) {
             backlogBytes -= slot.miss();
             missed.add(type);
             counters.missed.increment();

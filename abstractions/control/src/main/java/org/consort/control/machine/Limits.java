@@ -38,5 +38,8 @@ final class Limits {
     /** Maximum number of history records that can be configured. */
     static final int RECORDS = 1 << 18;
 
+    /** The limit of the backlog during a replay. Handlers that are ahead need it only if the group turns out to have another history. */
+    static final int REPLAY_BYTES = 256 << 20;
+
     private Limits() {}
 }

@@ -129,7 +129,7 @@ record SavedState(
     }
 
     private static SavedHandlerState readType(ByteStreamReader in) throws IOException {
-        ByteReader description = in.getSection(2 * Limits.BACKLOG_BYTES + Limits.ENTRY_BYTES);
+        ByteReader description = in.getSection(2 * Limits.REPLAY_BYTES + Limits.ENTRY_BYTES);
         String name = description.getText(ChangeProposal.NAME_BYTES);
         int flags = description.getByte();
         List<CommittedChange> backlog = description.getList(Limits.BACKLOG_BYTES, CommittedChange::read);

@@ -29,6 +29,7 @@ final class Recorder implements ChangeHandler {
     final Map<Long, String> prepared = new HashMap<>();
     int overlaps;
     int prepares;
+    int commits;
     boolean snapshotFails;
     private final String type;
     private final String member;
@@ -66,6 +67,7 @@ final class Recorder implements ChangeHandler {
 
     @Override
     public void commit(ChangeExecution execution, Decision decision) {
+        commits++;
         prepared.remove(execution.receipt().index());
         if (text(execution.argument()).contains("starve@" + member)) {
             throw new OutOfMemoryError("of the test");

@@ -5,13 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
 import org.consort.control.Change;
 import org.consort.control.CommitRule;
 import org.consort.control.Decision;
+import org.consort.control.Handler;
+import org.consort.control.InlineHandler;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Registrations and calls of users whose member is declared dead and rejoins. */
 class RejoinTest {
@@ -109,6 +114,70 @@ class RejoinTest {
         assertEquals(log.get("a").handler(Recorder.LEDGER).committed, handler.committed);
     }
 
+    @Test
+    void a_replay_repeats_no_change_and_loses_no_queued_commit() {
+        List<Long> effects = new ArrayList<>();
+        TestMember c = log.get("c");
+        c.control().register("inline", (InlineHandler) change -> {
+            effects.add(change.receipt().index());
+            return Handler.EMPTY;
+        });
+        log.settle();
+        byte[] snapshot = c.save();
+        int position = c.position;
+        // More than the backlog of a type without a handler.
+        for (int i = 0; i < 5; i++) {
+            decideAt(c, Change.of("inline", "x".repeat(1_000_000)));
+        }
+        decide(Change.of(Recorder.LEDGER, "one"));
+        var unused = log.get("a")
+                .control()
+                .submit(Change.of(Recorder.LEDGER, "queued").decidedBy(CommitRule.any()));
+        log.members.remove("c");
+        log.settle();
+        while (c.position < log.events.size()) {
+            c.step();
+        }
+        log.members.put("c", c);
+
+        // The first attempt ends in the middle of the replay.
+        TestMember first = log.exclude("c");
+        first.restore(snapshot, position);
+        first.step();
+        log.admit(first.next(first.member), snapshot, position);
+        log.settle();
+        c.settle();
+        first.settle();
+        decide(Change.of(Recorder.LEDGER, "two"));
+
+        assertEquals(5, effects.size());
+        assertEquals(List.of("one", "queued", "two"), c.handler(Recorder.LEDGER).committed);
+        assertEquals(3, c.handler(Recorder.LEDGER).commits);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void handlers_get_the_state_of_a_group_that_has_lost_their_last_change(int laterChanges) {
+        log.unchecked = true;
+        TestMember c = log.get("c");
+        byte[] snapshot = c.save();
+        int position = c.position;
+        decide(Change.of(Recorder.LINES, "kept"));
+        var unused = c.control().submit(Change.of(Recorder.LINES, "lost"));
+        log.orderAll();
+        c.step();
+        log.events.remove(log.events.size() - 1);
+        TestMember next = log.exclude("c");
+        for (int i = 0; i < laterChanges; i++) {
+            decide(Change.of(Recorder.LINES, "later"));
+        }
+
+        log.admit(next, snapshot, position);
+        log.settle();
+
+        assertEquals(log.get("a").handler(Recorder.LINES).committed, c.handler(Recorder.LINES).committed);
+    }
+
     private TestMember rejoin(String name) {
         TestMember next = log.exclude(name);
         log.admit(next, log.get("a"));
@@ -124,6 +193,7 @@ class RejoinTest {
         CompletableFuture<Outcome<Decision>> conclusion =
                 Outcome.of(at.control().submit(change));
         log.settle();
+        assertTrue(conclusion.isDone(), "the change is not decided");
         return conclusion.join();
     }
 

@@ -116,7 +116,12 @@ final class TestLog {
 
     /** Lets an incarnation adopt the state of a sponsor. The entry of its view comes last. */
     void admit(TestMember incarnation, TestMember sponsor) {
-        incarnation.restore(sponsor.save(), sponsor.position);
+        admit(incarnation, sponsor.save(), sponsor.position);
+    }
+
+    /** The same with a snapshot of any age, after which the incarnation replays the log. */
+    void admit(TestMember incarnation, byte[] snapshot, int position) {
+        incarnation.restore(snapshot, position);
         members.put(incarnation.member.name(), incarnation);
         List<Member> more = new ArrayList<>(view.members());
         more.add(incarnation.member);

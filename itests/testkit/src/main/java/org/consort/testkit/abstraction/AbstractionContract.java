@@ -91,10 +91,11 @@ public abstract class AbstractionContract {
         register(model.api(), effect -> {});
         feed(model.begin(), log(12), 0);
         model.end();
-        model.begin().machine().viewChanged(TestedModel.VIEW);
+        model.begin().found();
         TestedModel fresh = new TestedModel(factory(), settings());
         register(fresh.api(), effect -> {});
-        fresh.begin().machine().viewChanged(TestedModel.VIEW);
+        fresh.begin().end();
+        fresh.begin().found();
         assertArrayEquals(settled(fresh).state(), settled(model).state());
     }
 

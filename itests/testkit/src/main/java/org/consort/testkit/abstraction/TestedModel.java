@@ -65,6 +65,19 @@ final class TestedModel {
         return this;
     }
 
+    /** Applies a first view with only this incarnation. Until a machine is in the view, it must assume that it is replaying the log. */
+    void found() {
+        machine()
+                .viewChanged(new View(
+                        9,
+                        1,
+                        1,
+                        View.Policy.MAJORITY,
+                        List.of(),
+                        1,
+                        List.of(new Member(0, self(), Map.of(), Map.of()))));
+    }
+
     /** Ends the incarnation as the host does. What it left in progress can still complete. */
     RecordingContext end() {
         RecordingContext context = context();
