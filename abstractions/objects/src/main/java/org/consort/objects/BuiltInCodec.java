@@ -12,15 +12,14 @@ import org.consort.models.encoding.PlainEncoding;
 import org.consort.spi.Utf8;
 
 /** See {@link Codec#of(Class)}. */
-record BuiltInCodec<T>(Class<T> type, boolean isRecord) implements Codec<T> {
+record BuiltInCodec<T>(Class<T> type) implements Codec<T> {
 
     private static final PlainEncoding ENCODING = new PlainEncoding();
 
     @SuppressWarnings("unchecked") // long.class and Long.class are both a Class<Long>.
     static <T> Codec<T> of(Class<T> type) {
         ENCODING.check(requireNonNull(type, "type"));
-        return new BuiltInCodec<>(
-                (Class<T>) MethodType.methodType(type).wrap().returnType(), PlainEncoding.isRecord(type));
+        return new BuiltInCodec<>((Class<T>) MethodType.methodType(type).wrap().returnType());
     }
 
     @Override
@@ -44,6 +43,9 @@ record BuiltInCodec<T>(Class<T> type, boolean isRecord) implements Codec<T> {
     @Override
     public T decode(byte[] bytes) {
         if (type == String.class) {
+            if (bytes.length > 0 && bytes[0] == PlainEncoding.MARKER) {
+                throw new IllegalArgumentException(otherType());
+            }
             return type.cast(new String(bytes, StandardCharsets.UTF_8));
         } else if (type == byte[].class) {
             return type.cast(bytes);
@@ -59,6 +61,11 @@ record BuiltInCodec<T>(Class<T> type, boolean isRecord) implements Codec<T> {
             throw new IllegalArgumentException(otherType());
         }
         return type.cast(value);
+    }
+
+    /** Whether all values begin with the same {@link PlainEncoding#HEADER_BYTES header}. */
+    boolean hasHeader() {
+        return type != String.class && type != byte[].class;
     }
 
     private String otherType() {

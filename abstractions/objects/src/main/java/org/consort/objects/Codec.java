@@ -23,7 +23,7 @@ public interface Codec<T> {
      * Returns the built-in codec of a type. Strings are stored as UTF-8, and byte arrays as they are. Numbers, enums, records, arrays,
      * {@link UUID} and the values of {@code java.time} use the encoding of replicated services. Records may also contain optionals, lists, sets and
      * maps. The bytes never name a class. You may rename a record or reorder its components. After any other change, decoding an old value throws
-     * {@link IllegalArgumentException}, which names the record.
+     * {@link IllegalArgumentException}, which names the record. So does decoding a value of another type, such as a {@code Long} as a {@code Double}.
      *
      * @throws IllegalArgumentException if the type is not supported
      */

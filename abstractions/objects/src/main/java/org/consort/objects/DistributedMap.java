@@ -69,6 +69,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     private final Table table;
     private final Codec<K> keys;
     private final Codec<V> values;
+    private volatile boolean isKeyTypeChecked;
     private final Optional<Duration> timeToLive;
     private final Optional<Lease> fence;
 
@@ -370,17 +371,17 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return bytes.length > 0 && bytes[0] != 0 ? Key.of(bytes) : Table.append(Key.of(new byte[1]), bytes);
     }
 
-    /** Throws if a key may only seem to be absent, because the table has keys of another version of its record. */
+    /** Throws if a key may only seem to be absent, because the table has keys of another type. */
     private void checkKeyType(Key key) {
-        if (keys instanceof BuiltInCodec<K> codec
-                && codec.isRecord()
-                && table.get(key, Deadline.forRequest()).isEmpty()) {
-            KeyRange own = KeyRange.prefix(Key.of(Arrays.copyOf(key.bytes(), PlainEncoding.RECORD_HEADER_BYTES)));
+        if (!isKeyTypeChecked && keys instanceof BuiltInCodec<K> codec && codec.hasHeader()) {
+            KeyRange own = KeyRange.prefix(Key.of(Arrays.copyOf(key.bytes(), PlainEncoding.HEADER_BYTES)));
             for (KeyRange others : List.of(
                     new KeyRange(Key.FIRST, Optional.of(own.from())),
                     KeyRange.from(own.to().orElseThrow()))) {
                 table.first(others, Deadline.forRequest()).ifPresent(row -> decode(row.key()));
             }
+            // From now on, these keys keep out those of other types.
+            isKeyTypeChecked = table.first(own, Deadline.forRequest()).isPresent();
         }
     }
 

@@ -195,4 +195,19 @@ class DistributedMapTest {
                     .contains("Renamed"));
         }
     }
+
+    @Test
+    void a_number_is_not_read_as_another_type() {
+        Group group = consort.group("a");
+        DistributedMap.of(group, "n", Long.class, Long.class).put(1L, 2L);
+
+        for (Class<?> other : List.of(Double.class, String.class)) {
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> DistributedMap.of(group, "n", Long.class, other).get(1L));
+        }
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> DistributedMap.of(group, "n", Integer.class, Long.class).get(1));
+    }
 }

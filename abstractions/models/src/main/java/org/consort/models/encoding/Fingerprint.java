@@ -5,8 +5,12 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.consort.spi.Utf8;
 import org.consort.spi.replication.TypeArguments;
@@ -14,13 +18,21 @@ import org.consort.spi.replication.TypeArguments;
 /** A hash of the structure of a type: the names and types of all parts that it contains. Their order and the names of records don't count. */
 final class Fingerprint {
 
+    private static final Map<Class<?>, Class<?>> SAME_ENCODING =
+            Map.of(Collection.class, List.class, LinkedHashSet.class, Set.class);
+
     private final CRC32C hash = new CRC32C();
     private final List<Type> records = new ArrayList<>();
 
-    private Fingerprint() {}
+    private final boolean withConstants;
 
-    static int of(List<Type> types) {
-        Fingerprint fingerprint = new Fingerprint();
+    private Fingerprint(boolean withConstants) {
+        this.withConstants = withConstants;
+    }
+
+    /** @param withConstants whether the constants of enums count. They are stored by name, so none is ever read as another */
+    static int of(List<Type> types, boolean withConstants) {
+        Fingerprint fingerprint = new Fingerprint(withConstants);
         types.forEach(fingerprint::add);
         return (int) fingerprint.hash.getValue();
     }
@@ -53,9 +65,16 @@ final class Fingerprint {
                                 add(part.type());
                             });
             add("}");
+        } else if (raw.isEnum()) {
+            add("enum");
+            if (withConstants) {
+                Arrays.stream(raw.getEnumConstants())
+                        .map(constant -> ((Enum<?>) constant).name())
+                        .sorted()
+                        .forEach(this::add);
+            }
         } else {
-            // Constants are stored by name.
-            add(raw.isEnum() ? "enum" : raw.getName());
+            add(SAME_ENCODING.getOrDefault(raw, raw).getName());
             if (type instanceof ParameterizedType generic) {
                 Arrays.stream(generic.getActualTypeArguments()).forEach(this::add);
             }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes values by their declared types: numbers, texts, bytes, enums, records, DTOs, optionals, lists, sets, maps, arrays, and the values of
- * {@code java.time}. The bytes never name a class. Those of a record or DTO have a fingerprint of its structure.
+ * {@code java.time}. The bytes never name a class. They begin with a fingerprint of the type's structure, so a value is read correctly or not at all.
  *
  * <p>The encoding is canonical: sets and maps are sorted by their encoded bytes, so equal values have equal bytes at every member.
  */
@@ -27,8 +27,11 @@ public final class PlainEncoding implements ValueEncoding {
     /** The name of this encoding. */
     public static final String NAME = "plain";
 
-    /** All values of a record type begin with the same bytes, and this is their number. */
-    public static final int RECORD_HEADER_BYTES = 1 + Integer.BYTES;
+    /** All values of a type begin with the same bytes, and this is their number. */
+    public static final int HEADER_BYTES = 1 + Integer.BYTES;
+
+    /** The first byte of every value. It never occurs in UTF-8, so a value can't be mistaken for a text. */
+    public static final byte MARKER = (byte) 0xff;
 
     /** A shape refers to its classes, and so to a bundle that may have been updated since. Soft references let it go when memory runs short. */
     private final Map<Type, SoftReference<Shape>> shapes = Collections.synchronizedMap(new WeakHashMap<>());
@@ -36,14 +39,9 @@ public final class PlainEncoding implements ValueEncoding {
     /** Creates the encoding. */
     public PlainEncoding() {}
 
-    /** Whether a type is encoded like a record, as a DTO is. */
-    public static boolean isRecord(Class<?> type) {
-        return Struct.isStruct(type);
-    }
-
     /** A hash of the structure of these types. If it stays the same, values that were written earlier can still be read. */
     public static int fingerprint(List<Type> types) {
-        return Fingerprint.of(types);
+        return Fingerprint.of(types, true);
     }
 
     @Override
@@ -77,9 +75,28 @@ public final class PlainEncoding implements ValueEncoding {
         SoftReference<Shape> known = shapes.get(type);
         Shape shape = known == null ? null : known.get();
         if (shape == null) {
-            shape = Shapes.of(type);
+            shape = type == void.class || type == Void.class
+                    ? Shapes.of(type)
+                    : new WithHeader(Shapes.of(type), type.getTypeName(), Fingerprint.of(List.of(type), false));
             shapes.put(type, new SoftReference<>(shape));
         }
         return shape;
+    }
+
+    private record WithHeader(Shape shape, String typeName, int fingerprint) implements Shape {
+        @Override
+        public void write(@Nullable Object value, ValueWriter out) throws IOException {
+            out.fields().putByte(MARKER).putInt(fingerprint);
+            shape.write(value, out);
+        }
+
+        @Override
+        public @Nullable Object read(ValueReader in) {
+            if ((byte) in.fields.getByte() != MARKER || in.fields.getInt() != fingerprint) {
+                throw new IllegalArgumentException("the value was written with another type than " + typeName
+                        + ", or with other components: read it with the type that wrote it");
+            }
+            return shape.read(in);
+        }
     }
 }

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The shape of a record or DTO, part by part. It looks up the parts' shapes when it needs them first, because a record may contain itself.
  *
- * <p>A value begins with a fingerprint of the parts' names and types. The parts follow in the order of their names. So another version of the record
- * reads it correctly or not at all.
+ * <p>The parts are stored in the order of their names, so a record may reorder its components.
  */
 final class RecordShape implements Shape {
 
@@ -21,7 +20,6 @@ final class RecordShape implements Shape {
     /** The positions of the parts, in the order of their names. */
     private final int[] order;
 
-    private final int fingerprint;
     private volatile @Nullable List<Shape> shapes;
 
     RecordShape(Type generic) {
@@ -32,7 +30,6 @@ final class RecordShape implements Shape {
                 .sorted(Comparator.comparing(i -> struct.parts().get(i).name()))
                 .mapToInt(i -> i)
                 .toArray();
-        this.fingerprint = Fingerprint.of(List.of(generic));
     }
 
     private List<Shape> shapes() {
@@ -57,7 +54,7 @@ final class RecordShape implements Shape {
         if (value == null) {
             return;
         }
-        out.fields().putInt(fingerprint);
+
         out.enter();
         List<Shape> all = shapes();
         for (int i : order) {
@@ -71,10 +68,7 @@ final class RecordShape implements Shape {
         if (!ScalarShapes.Boxed.isThere(in)) {
             return null;
         }
-        if (in.fields.getInt() != fingerprint) {
-            throw new IllegalArgumentException("the value was written with other components than "
-                    + generic.getTypeName() + " has now: read it with the version that wrote it");
-        }
+
         in.enter();
         List<Shape> all = shapes();
         @Nullable Object[] values = new @Nullable Object[all.size()];

@@ -175,4 +175,13 @@ class PlainEncodingTest {
                 IllegalArgumentException.class,
                 () -> new PlainEncoding().write("a\ud83d", String.class, new ByteArrayOutputStream()));
     }
+
+    @Test
+    void a_value_is_not_read_as_another_type_of_the_same_size() throws IOException {
+        ByteBuffer in = ByteBuffer.wrap(bytes(new long[] {7}, long[].class));
+
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> encoding.read(in, double[].class))
+                .toString()
+                .contains("double[]"));
+    }
 }
