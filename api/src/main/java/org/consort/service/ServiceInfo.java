@@ -10,7 +10,7 @@ import org.consort.MemberId;
  * @param name its name
  * @param algorithm name of its data replication algorithm
  * @param interfaces names of its interfaces
- * @param generation the index at which it was founded; changes if its state was lost and it was founded again
+ * @param generation the index at which it was founded; changes if it is founded again
  * @param replicas the members that replicate it, longest-serving first
  * @param calls number of calls that this member has seen
  * @param mismatches how often a member's results differed from the majority's, as far as this member has seen

@@ -66,13 +66,15 @@ public interface Services {
 
     /**
      * Completes when this node's replica first starts serving. Fails if the group refuses the replica, or if this node leaves the group or
-     * has left it.
+     * has left it. It also fails once no member has had the service's state for three seconds. The replica then still starts when the state
+     * returns, or when the service is {@linkplain #remove removed}.
      */
     CompletableFuture<ServiceInfo> ready(String name);
 
     /**
      * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes exceptionally with
-     * {@link NotExecutedException} if there is no such service, or if a member still has an object registered for it.
+     * {@link NotExecutedException} if there is no such service, or if a member still has an object that serves or is fetching the state.
+     * If the state was lost, this lets a waiting object create the service again.
      */
     CompletableFuture<Void> remove(String name);
 
@@ -87,7 +89,7 @@ public interface Services {
      * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} do not block, and complete on the group's
      * callback thread. All other methods block.
      *
-     * <p>If a service calls another one, each of its objects makes that call: with active replication, it is executed once for each replica. A call that leads
+     * <p>A method of an {@code active} service must not call a service, since each replica would do so: the call is refused. A call that leads
      * back to the calling service is refused, or times out after {@link #DEFAULT_TIMEOUT}.
      *
      * @param timeout timeout of a blocking call, after which it throws {@link OutcomeUnknownException}

@@ -46,6 +46,9 @@ public interface Replication {
     /** This member's object has executed a call of {@link ReplicationContext#execute}. The calls are reported in their order. */
     default void executed(ServiceCall call, ByteBuffer result) {}
 
+    /** Called instead of {@link #executed} if the object had executed the call before this member rejoined, and its result is no longer kept. */
+    default void skipped(ServiceCall call) {}
+
     /** This member's object has executed the calls of {@link ReplicationContext#attempt}. */
     default void attempted(SpeculativeResult attempt) {}
 

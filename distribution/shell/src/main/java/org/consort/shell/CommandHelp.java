@@ -36,7 +36,7 @@ final class CommandHelp {
             db tables|scan TABLE|get TABLE KEY|put TABLE KEY VALUE|locks   the group's database
             memory list|read REGION OFFSET|write REGION OFFSET VALUE   the group's shared memory
             equilibrium list|propose NAME VALUE|view NAME|freeze NAME   agreements outside the log
-            service list                      the group's replicated services, and their replicas
+            service list|remove SERVICE       the group's replicated services, and their replicas
             job submit COMMAND|list|show ID|output ID|cancel ID|history   the group's jobs, if it has a scheduler
             feature install FILE|update FILE|remove NAME|list|show NAME|history   deploy bundles to all members or to none
             status                            the health of this node, and any problems

@@ -20,8 +20,9 @@ import org.osgi.service.component.annotations.ReferencePolicy;
         property = {"osgi.command.scope=consort", "osgi.command.function=service"})
 public final class ServiceCommands {
 
-    static final String USAGE = "consort:service list [--group GROUP] [--json] [--watch]";
-    private static final List<String> VERBS = List.of("list");
+    static final String USAGE =
+            "consort:service list|remove SERVICE [--force] [--group GROUP] [--wait SECONDS] [--json] [--watch]";
+    private static final List<String> VERBS = List.of("list", "remove");
 
     private final GroupTracker groups = new GroupTracker();
 
@@ -40,14 +41,19 @@ public final class ServiceCommands {
         groups.remove(group);
     }
 
-    /** Shows the services of a group, the members that replicate them, and the reason if this node's object does not serve. */
-    public void service(CommandSession session, Object[] given) {
+    /** Shows the services of a group, the members that replicate them, and the reason if this node's object does not serve. Can remove one first. */
+    public void service(CommandSession session, Object[] given) throws InterruptedException {
         Arguments arguments = new Arguments(USAGE, given);
-        List<String> words = arguments.words(1);
+        List<String> words = arguments.words(2);
         String verb = words.isEmpty() ? "list" : words.get(0);
         if (!VERBS.contains(verb)) {
             throw arguments.wrong("unknown subcommand '" + verb + "'; closest match: "
                     + NameSuggestions.to(verb, VERBS).get(0));
+        }
+        if (verb.equals("remove")) {
+            remove(arguments, words);
+        } else {
+            arguments.words(1);
         }
         TextTable table = new TextTable("service", "replication", "replicas", "calls", "mismatches", "detail");
         services(arguments)
@@ -61,6 +67,19 @@ public final class ServiceCommands {
                         info.mismatches(),
                         info.detail().isEmpty() ? "-" : info.detail()));
         table.print(session.getConsole(), arguments.has("--json"));
+    }
+
+    private void remove(Arguments arguments, List<String> words) throws InterruptedException {
+        if (words.size() < 2) {
+            throw arguments.wrong("'remove' requires the name of a service");
+        } else if (!arguments.has("--force")) {
+            throw CommandFailure.unless("--force", "the state of '" + words.get(1) + "' would be lost");
+        }
+        try {
+            Outcomes.done(arguments, services(arguments).remove(words.get(1)).thenApply(removed -> true));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(String.valueOf(e.getMessage()));
+        }
     }
 
     private static String text(ServiceInfo.Replica replica) {

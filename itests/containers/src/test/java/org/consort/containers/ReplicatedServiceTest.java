@@ -107,6 +107,7 @@ class ReplicatedServiceTest {
         primary.run("start", "--wait", "60").expect(0);
         awaitMore(tellers);
         homes.get(2).run("shell", "service list").expect(0).says("hot-standby").says("active");
+        homes.get(2).run("shell", "service remove none --force").says("there is no service 'none'");
         assertNothingLost(tellers, () -> evidence(tellers));
     }
 

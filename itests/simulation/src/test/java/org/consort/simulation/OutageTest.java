@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -39,6 +40,8 @@ import org.consort.database.machine.DatabaseFactory;
 import org.consort.memory.Memory;
 import org.consort.memory.machine.MemoryFactory;
 import org.consort.quorum.QuorumFactory;
+import org.consort.service.Services;
+import org.consort.services.machine.ServicesFactory;
 import org.consort.spi.Settings;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
@@ -106,7 +109,8 @@ class OutageTest {
                 List.of(
                         database(flaw, () -> clients.get(0).process.nowNanos()),
                         new MemoryFactory(),
-                        new ControlFactory()),
+                        new ControlFactory(),
+                        new ServicesFactory()),
                 Map.of("quorum.storage", "durable"),
                 Optional.of(left -> true),
                 true);
@@ -117,7 +121,7 @@ class OutageTest {
         ClusterSim.runOnce(plan, schedule, Trace.none(), process -> clients.add(new Client(process)))
                 .orThrow("OutageTest, seed " + seed);
         assertEquals(
-                Set.of("revision", "event", "message", "memory", "history", "expiry"),
+                Set.of("revision", "event", "message", "memory", "history", "expiry", "change", "call"),
                 clients.stream()
                         .flatMap(client -> client.seen.keySet().stream())
                         .collect(Collectors.toSet()));
@@ -132,6 +136,8 @@ class OutageTest {
         private final Database database;
         private final Memory memory;
         private final Control control;
+        private final Notebook notebook;
+        private final Set<Object> effects = new HashSet<>();
 
         Client(Application.Process process) {
             this.process = process;
@@ -140,7 +146,20 @@ class OutageTest {
             this.control = process.group().get(Control.class);
             database.watch(Watch.of("t", KeyRange.all()), this);
             process.group().listen(this);
-            control.register("any", (InlineHandler) change -> ByteBuffer.allocate(0));
+            control.register("any", (InlineHandler) change -> {
+                once("change", change.receipt());
+                return ByteBuffer.allocate(0);
+            });
+            Services services = process.group().get(Services.class);
+            services.replicate(Notebook.class, "notes", new NotesObject("", "") {
+                        @Override
+                        public CompletableFuture<Place> add(String note) {
+                            once("call", note);
+                            return super.add(note);
+                        }
+                    })
+                    .active();
+            this.notebook = services.proxy(Notebook.class, "notes");
             write();
             read();
         }
@@ -162,6 +181,7 @@ class OutageTest {
                                 .put("t", key, now, Duration.ofMillis(LIFE_MILLIS))
                                 .build()),
                         memory.create(key.toString(), 8),
+                        notebook.add(key.toString()),
                         control.submit(Change.of("any", "")),
                         process.group().submit(ByteBuffer.wrap(now)));
             }
@@ -172,6 +192,13 @@ class OutageTest {
             see("revision", database.revision(), 0);
             see("memory", memory.regions().size(), 0);
             see("history", control.history().head().count(), 0);
+        }
+
+        private void once(String what, Object effect) {
+            see(what, 1, 0);
+            if (!effects.add(effect)) {
+                violations.add("a " + what + " is repeated");
+            }
         }
 
         private void see(String what, long value, long leastStep) {

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.consort.models.encoding.JsonTree;
+import org.consort.service.ServiceSpec;
 import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -37,21 +38,29 @@ final class Invoker {
     private static final String SEPARATOR = "\n";
 
     /** In a JSON request, this precedes the method. Alone, it asks for the description of the service. */
-    private static final String JSON = "?";
+    static final String JSON = "?";
 
     private final String service;
     private final Object object;
+    private final boolean isActive;
+    private final Map<Thread, String> active;
     private final ValueEncoding encoding;
     private final Map<String, ServiceMethod> methods = new TreeMap<>();
     private final Map<Thread, RunningCall> byThread;
     private volatile Optional<RunningCall> running = Optional.empty();
 
-    Invoker(String service, Class<?> type, Object object, ValueEncoding encoding, Map<Thread, RunningCall> byThread) {
-        this.service = service;
-        this.object = object;
+    Invoker(
+            ServiceSpec<?> spec,
+            ValueEncoding encoding,
+            Map<Thread, RunningCall> byThread,
+            Map<Thread, String> active) {
+        this.active = active;
+        this.service = spec.name();
+        this.object = spec.object();
+        this.isActive = spec.algorithm().equals(ServiceSpec.ACTIVE);
         this.encoding = encoding;
         this.byThread = byThread;
-        for (ServiceMethod method : new ServiceInterface(type).methods()) {
+        for (ServiceMethod method : new ServiceInterface(spec.type()).methods()) {
             method.method().setAccessible(true);
             methods.put(method.signature(), method);
         }
@@ -80,6 +89,16 @@ final class Invoker {
     static byte[] request(String method, Object arguments) {
         return JsonTree.write(new ByteWriter().putText(JSON + method), arguments)
                 .toBytes();
+    }
+
+    /** The method that a request names, with the prefix of a JSON request. Empty if no object would call any. */
+    static String method(ByteBuffer request) {
+        try {
+            String method = ByteReader.of(request).getText().split(SEPARATOR, 2)[0];
+            return method.equals(JSON) ? "" : method;
+        } catch (MalformedException e) {
+            return "";
+        }
     }
 
     /** Executes a request. Every error becomes a result. */
@@ -153,6 +172,9 @@ final class Invoker {
             Function<@Nullable Object, ByteBuffer> encode) {
         @Nullable RunningCall outer = byThread.put(Thread.currentThread(), call);
         running = Optional.of(call);
+        if (isActive) {
+            active.put(Thread.currentThread(), service);
+        }
         try {
             Object value = method.method().invoke(object, arguments);
             // Wait for the result: the next call must not start before this one is complete.
@@ -171,6 +193,7 @@ final class Invoker {
         } catch (ReflectiveOperationException | RuntimeException e) {
             return ResultCodec.thrown(e);
         } finally {
+            active.remove(Thread.currentThread());
             running = Optional.empty();
             if (outer == null) {
                 byThread.remove(Thread.currentThread());

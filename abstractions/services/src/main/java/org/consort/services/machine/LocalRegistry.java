@@ -33,18 +33,42 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     private final Map<String, ReplicationAlgorithm> installed = new ConcurrentHashMap<>();
     private final Map<String, ValueEncoding> encodings = new ConcurrentHashMap<>();
     private final Map<String, ReplicationAlgorithm> algorithms;
+    private final Map<Thread, String> active;
     private final ValueEncoding plain = new PlainEncoding();
     private final List<Consumer<Map<String, ServiceInfo>>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
+    /** The states that earlier incarnations had, until the node has joined again. Its sponsor may not have them. */
+    private final Map<String, ReplicatedService> retained = new ConcurrentHashMap<>();
 
     /**
      * Creates an empty registry.
      *
      * @param algorithms the algorithms that are installed at this node, by name; the map may change
+     * @param active the {@code active} services of all groups, by the thread that is running one of their methods
      */
-    LocalRegistry(Map<String, ReplicationAlgorithm> algorithms) {
+    LocalRegistry(Map<String, ReplicationAlgorithm> algorithms, Map<Thread, String> active) {
         super(new ServiceCounters());
         this.algorithms = algorithms;
+        this.active = active;
+    }
+
+    @Override
+    protected void replaced(ServicesStateMachine machine) {
+        for (String name : machine.list().keySet()) {
+            // A replay that has not finished has an older state.
+            machine.service(name)
+                    .filter(service -> service.state().isCurrent())
+                    .ifPresent(service -> retained.merge(
+                            name,
+                            service,
+                            (old, next) -> isVisible(machine) || next.calls() > old.calls() ? next : old));
+        }
+    }
+
+    /** Offers the retained states to the state machine of the incarnation that has joined. Group's thread. */
+    void handOver(ServicesStateMachine machine) {
+        retained.forEach((name, previous) -> machine.service(name).ifPresent(service -> service.inherit(previous)));
+        retained.clear();
     }
 
     ValueEncoding plain() {
@@ -84,7 +108,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         }
         ValueEncoding encoding = spec.encoding().orElse(plain);
         new ServiceInterface(spec.type()).check(encoding);
-        RegisteredObject object = new RegisteredObject(spec, encoding, running);
+        RegisteredObject object = new RegisteredObject(spec, encoding, running, active);
         RegisteredObject present = registered.merge(spec.name(), object, (old, next) -> old);
         if (present != object && !present.replace(object)) {
             throw new IllegalStateException(
@@ -136,6 +160,14 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     /** The call that an object of this group is executing on the current thread. */
     Optional<RunningCall> currentCall() {
         return Optional.ofNullable(running.get(Thread.currentThread()));
+    }
+
+    /** Why the current thread must not call a service; empty if it may. */
+    Optional<String> whyNoCall(String called) {
+        return Optional.ofNullable(active.get(Thread.currentThread()))
+                .map(caller -> "service '" + caller + "' can't call service '" + called
+                        + "', because each of its active replicas would repeat the call: replicate '" + caller
+                        + "' with hot-standby");
     }
 
     private void complete(Runnable task) {

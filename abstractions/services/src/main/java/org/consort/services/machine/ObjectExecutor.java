@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.consort.service.Incremental;
 import org.consort.service.Replicated;
 import org.consort.spi.model.StateMachineContext;
@@ -33,6 +34,7 @@ final class ObjectExecutor {
     }
 
     private final RegisteredObject registered;
+    private final ExecutedCalls executed;
     private final StateMachineContext context;
     private final ReplicatedService service;
     private Optional<Load> skippable = Optional.empty();
@@ -41,6 +43,7 @@ final class ObjectExecutor {
 
     ObjectExecutor(RegisteredObject registered, StateMachineContext context, ReplicatedService service) {
         this.registered = registered;
+        this.executed = registered.executed();
         this.context = context;
         this.service = service;
     }
@@ -54,11 +57,23 @@ final class ObjectExecutor {
         over = true;
     }
 
-    void load(byte[] state) {
+    /** Loads a checkpoint, unless the object is at one of the operations that follow it. It then skips them up to that one. */
+    void begin(Optional<byte[]> checkpoint, List<ServiceOperation> operations) {
+        post(() -> {
+            if (registered.diverged().getAndSet(false) || operations.stream().noneMatch(executed::endWith)) {
+                executed.clear();
+            }
+        });
+        checkpoint.ifPresent(state -> load(state, () -> !executed.isEmpty()));
+        operations.forEach(this::perform);
+    }
+
+    private void load(byte[] state, BooleanSupplier isPast) {
         skippable.ifPresent(last -> last.superseded = true);
         Load load = new Load();
         post(() -> {
-            if (!load.superseded && registered.object() instanceof Replicated replicated) {
+            if (!load.superseded && !isPast.getAsBoolean() && registered.object() instanceof Replicated replicated) {
+                executed.clear();
                 replicated.load(new ByteArrayInputStream(state));
                 lastWhole = state;
             }
@@ -68,17 +83,21 @@ final class ObjectExecutor {
 
     void perform(ServiceOperation operation) {
         if (operation.call()) {
-            execute(operation.asCall());
+            execute(operation);
         } else if (operation.whole()) {
-            load(operation.bytes());
+            load(operation.bytes(), () -> false);
         } else {
             apply(operation);
         }
     }
 
-    private void execute(ServiceCall call) {
+    private void execute(ServiceOperation operation) {
+        ServiceCall call = operation.asCall();
         post(() -> {
-            ByteBuffer result = registered.invoker().invoke(call.request());
+            if (!executed.include(operation)) {
+                executed.add(operation, registered.invoker().invoke(call.request()));
+            }
+            Optional<ByteBuffer> result = executed.result(operation);
             tell(() -> service.executed(call, result));
         });
     }
@@ -89,12 +108,16 @@ final class ObjectExecutor {
                 throw new IOException("it does not implement " + Incremental.class.getName()
                         + ", but an object of another member does");
             }
-            incremental.apply(new ByteArrayInputStream(operation.bytes()));
+            if (!executed.include(operation)) {
+                executed.clear();
+                incremental.apply(new ByteArrayInputStream(operation.bytes()));
+            }
         });
     }
 
     void attempt(List<ServiceCall> calls) {
         post(() -> {
+            executed.clear();
             List<ByteBuffer> results = new ArrayList<>();
             int bytes = 0;
             for (ServiceCall call : calls) {

@@ -3,13 +3,11 @@ package org.consort.services.machine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.consort.models.encoding.PlainEncoding;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.spi.replication.ValueEncoding;
-import org.consort.spi.service.ServiceInterface;
 
 /** An object that a user has registered. It is kept when the member rejoins and its state machine is replaced. Thread-safe. */
 final class RegisteredObject {
@@ -21,23 +19,23 @@ final class RegisteredObject {
     private final Invoker invoker;
     private final SequentialExecutor executor = new SequentialExecutor();
     private final SequentialExecutor calls = new SequentialExecutor();
-    private final CompletableFuture<ServiceInfo> live = new CompletableFuture<>();
+    private final ExecutedCalls executed = new ExecutedCalls();
+    private final AtomicBoolean diverged = new AtomicBoolean();
+    private volatile CompletableFuture<ServiceInfo> live = new CompletableFuture<>();
     private final ServiceProperties properties;
-    private final Map<String, Integer> parameters = new TreeMap<>();
+    private final Map<String, Integer> methods;
     private volatile Optional<RegisteredObject> replacement = Optional.empty();
     private volatile String why = "";
 
-    RegisteredObject(ServiceSpec<?> spec, ValueEncoding encoding, Map<Thread, RunningCall> running) {
+    RegisteredObject(
+            ServiceSpec<?> spec, ValueEncoding encoding, Map<Thread, RunningCall> running, Map<Thread, String> active) {
         this.spec = spec;
         this.encoding = encoding;
         this.properties = ServiceProperties.of(spec.properties());
-        this.invoker = new Invoker(spec.name(), spec.type(), spec.object(), encoding, running);
-        if (!spec.stateless() && spec.algorithm().equals(ServiceSpec.ACTIVE) && encoding instanceof PlainEncoding) {
-            new ServiceInterface(spec.type())
-                    .methods()
-                    .forEach(method ->
-                            parameters.put(method.signature(), PlainEncoding.fingerprint(method.parameterTypes())));
-        }
+        this.invoker = new Invoker(spec, encoding, running, active);
+        this.methods = !spec.stateless() && spec.algorithm().equals(ServiceSpec.ACTIVE)
+                ? MethodVersions.of(spec.type(), encoding)
+                : Map.of();
     }
 
     String name() {
@@ -64,6 +62,19 @@ final class RegisteredObject {
         return same;
     }
 
+    Map<String, Integer> methods() {
+        return methods;
+    }
+
+    ExecutedCalls executed() {
+        return executed;
+    }
+
+    /** Set if the member is ejected for this object's results. The object must then load the group's state. */
+    AtomicBoolean diverged() {
+        return diverged;
+    }
+
     Invoker invoker() {
         return invoker;
     }
@@ -75,6 +86,13 @@ final class RegisteredObject {
 
     CompletableFuture<ServiceInfo> live() {
         return live;
+    }
+
+    /** The service has a state again, so users can wait for the object again. Group's thread. */
+    void expectLive() {
+        if (why.isEmpty() && live.isCompletedExceptionally()) {
+            live = new CompletableFuture<>();
+        }
     }
 
     /** Whether calls wait for the object. Later ones must not overtake them. */
@@ -118,7 +136,6 @@ final class RegisteredObject {
                 encoding.name(),
                 !spec.stateless(),
                 spec.onMismatch() == ServiceSpec.MismatchPolicy.EJECT,
-                List.of(spec.type().getName()),
-                parameters);
+                List.of(spec.type().getName()));
     }
 }

@@ -2,6 +2,7 @@ package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import org.consort.Delivery;
 import org.consort.Outcome;
@@ -15,7 +16,7 @@ import org.consort.spi.model.StateMachineContext;
  */
 final class ReplicaRegistration {
 
-    /** How many half seconds to wait before a member creates the service again: another member may have the state and be about to register. */
+    /** How many half seconds users wait for a service whose state is missing: another member may have the state and be about to register. */
     private static final int TIMEOUT_TICKS = 6;
 
     private static final byte[] NOTHING = {};
@@ -81,13 +82,21 @@ final class ReplicaRegistration {
         return service().filter(service -> service.state().isCurrent()).isPresent();
     }
 
+    private boolean isStateMissing() {
+        return !isCurrent()
+                && service().filter(ReplicatedService::isStateMissing).isPresent();
+    }
+
     private boolean isStateful() {
         return service().filter(service -> service.descriptor().stateful()).isPresent();
     }
 
     /** Called every half second while anything is pending. */
     void tick() {
-        waits++;
+        if (isStateMissing() && ++waits >= TIMEOUT_TICKS) {
+            object().ifPresent(object -> object.live()
+                    .completeExceptionally(new IllegalStateException(ReplicatedService.whyStateMissing(name))));
+        }
         if (replica().filter(replica -> replica.is(Role.FETCHING)).isPresent()
                 && service()
                         .flatMap(ReplicatedService::fetch)
@@ -112,6 +121,10 @@ final class ReplicaRegistration {
     void look() {
         if (served.isPresent() && !served.equals(object())) {
             leave();
+        }
+        if (!isStateMissing()) {
+            waits = 0;
+            object().ifPresent(RegisteredObject::expectLive);
         }
         if (asking || !machine.isMember()) {
             return;
@@ -150,7 +163,11 @@ final class ReplicaRegistration {
     /** Whether this member no longer has what the log says it has. */
     private boolean isLost(Replica replica) {
         if (replica.is(Role.READY)) {
-            return leaving || object().isEmpty() || !isCurrent();
+            return leaving
+                    || !isCurrent()
+                    || object().filter(object ->
+                                    service().orElseThrow().methods().isOffered(machine.self(), object.methods()))
+                            .isEmpty();
         }
         return object().isEmpty() || service().flatMap(ReplicatedService::fetch).isEmpty();
     }
@@ -165,14 +182,10 @@ final class ReplicaRegistration {
 
     private void apply() {
         if (object().isPresent()) {
-            if (!isStateful() || isCurrent() || !founds() || initial.isPresent()) {
-                if (service().isEmpty() && object().get().descriptor().stateful() && initial.isEmpty()) {
-                    capture(object().get());
-                    return;
-                }
-                ask(EntryCodec.replicate(request(true)));
-            } else {
+            if (founds() && object().get().descriptor().stateful() && initial.isEmpty()) {
                 capture(object().get());
+            } else if (!isStateMissing()) {
+                ask(EntryCodec.replicate(request(true)));
             }
         } else if (isStateful() && isCurrent()) {
             ask(EntryCodec.replicate(request(false)));
@@ -181,7 +194,7 @@ final class ReplicaRegistration {
 
     /** Whether this member may found the service without the state of others. */
     private boolean founds() {
-        return service().isEmpty() || service().get().replicas().isEmpty() && waits >= TIMEOUT_TICKS;
+        return service().map(ReplicatedService::canBeFounded).orElse(true);
     }
 
     private ReplicaRequest request(boolean withObject) {
@@ -198,6 +211,7 @@ final class ReplicaRegistration {
                 begins,
                 generation,
                 properties,
+                withObject ? object().orElseThrow().methods() : Map.of(),
                 begins ? initial.orElse(NOTHING) : NOTHING);
     }
 
@@ -251,7 +265,6 @@ final class ReplicaRegistration {
                     object.live().completeExceptionally(new IllegalStateException(refused.detail()));
                 });
             } else {
-                waits = 0;
                 look();
             }
         }

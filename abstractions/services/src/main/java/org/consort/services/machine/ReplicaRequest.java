@@ -1,5 +1,6 @@
 package org.consort.services.machine;
 
+import java.util.Map;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
@@ -11,6 +12,7 @@ import org.consort.spi.ByteWriter;
  * @param holds whether it has the state of this generation, up to this entry
  * @param founds whether it has an initial state, in case nobody else has one
  * @param properties those of its object
+ * @param methods those of its object; see {@link MethodVersions}
  * @param initial the initial state, if it founds the service. It is in the log, so that a member that restarts with its log has it again
  */
 record ReplicaRequest(
@@ -20,6 +22,7 @@ record ReplicaRequest(
         boolean founds,
         long generation,
         ServiceProperties properties,
+        Map<String, Integer> methods,
         byte[] initial) {
 
     private static final int OBJECT = 1;
@@ -31,6 +34,7 @@ record ReplicaRequest(
         out.putByte((object ? OBJECT : 0) | (holds ? HOLDS : 0) | (founds ? FOUNDS : 0));
         out.putLong(generation);
         out.putBytes(properties.bytes());
+        MethodVersions.write(out, methods);
         out.putRaw(initial);
     }
 
@@ -46,6 +50,7 @@ record ReplicaRequest(
                 (flags & FOUNDS) != 0,
                 generation,
                 properties,
+                MethodVersions.read(in),
                 in.getRest(Limits.STATE_BYTES));
     }
 }

@@ -26,7 +26,7 @@ import org.consort.spi.replication.StateChange;
  *
  * <p>A replica has one of three roles. It is <em>live</em> if its object serves, <em>dormant</em> if it has the current state but no object, and
  * <em>fetching</em> while it gets the state from another replica. A member that asks to replicate the service and has the state up to that entry of the
- * log is live at once. If no replica is left to get the state from, the next member creates the service again.
+ * log is live at once. If no replica is left to get the state from, the service waits until one returns or a user removes it.
  */
 final class ReplicatedService implements ReplicationContext {
 
@@ -34,15 +34,20 @@ final class ReplicatedService implements ReplicationContext {
     private final Replicas replicas = new Replicas();
     private ServiceDescriptor descriptor;
     private long generation;
+    /** See {@link ServiceOperation#history()}. */
+    private long history;
+
+    private final MethodVersions methods = new MethodVersions();
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong mismatches = new AtomicLong();
     private Replication replication;
-    private CallIds ids;
+    private final CallIds ids;
     private ServiceState serviceState;
     private Optional<ObjectStateFetch> fetch = Optional.empty();
     private Optional<ObjectExecutor> attempting = Optional.empty();
     private Optional<String> refusal = Optional.empty();
     private volatile ServiceInfo shown;
+    private volatile boolean isShownMissing;
     private List<MemberId> told = List.of();
     private List<MemberId> toldPresent = List.of();
 
@@ -65,6 +70,38 @@ final class ReplicatedService implements ReplicationContext {
 
     long calls() {
         return calls.get();
+    }
+
+    long history() {
+        return history;
+    }
+
+    MethodVersions methods() {
+        return methods;
+    }
+
+    /** Whether an object may provide the initial state, because that replaces no other. */
+    boolean canBeFounded() {
+        return replicas.isEmpty() && (generation == 0 || !descriptor.stateful());
+    }
+
+    /** Whether the log knows of no member that has the state. */
+    boolean isStateMissing() {
+        return replicas.isEmpty() && !canBeFounded();
+    }
+
+    static String whyStateMissing(String name) {
+        return "no member has the state of service '" + name
+                + "': bring back a node that has it, or give it up with Services.remove or 'consort:service remove "
+                + name + " --force'";
+    }
+
+    /** Takes the state of this node's previous incarnation if it is the last copy, and complete. */
+    void inherit(ReplicatedService previous) {
+        if (isStateMissing() && !serviceState.isCurrent() && previous.history == history) {
+            serviceState.begin(previous.state().checkpoint(), previous.state().operations());
+            settle(machine.index());
+        }
     }
 
     ServiceState state() {
@@ -92,8 +129,9 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     /** Restores the replicated state from a snapshot. Called before any other method. */
-    void restored(long itsGeneration, long itsCalls, List<Replica> itsReplicas) {
+    void restored(long itsGeneration, long itsHistory, long itsCalls, List<Replica> itsReplicas) {
         generation = itsGeneration;
+        history = itsHistory;
         calls.set(itsCalls);
         itsReplicas.forEach(replicas::put);
     }
@@ -110,7 +148,13 @@ final class ReplicatedService implements ReplicationContext {
         } else if (told.isEmpty()) {
             return Optional.of(new EntryCodec.Refusal(
                     Outcome.Reason.NO_SUCH_TARGET,
-                    "no member has an object of service '" + descriptor.name() + "' now"));
+                    isStateMissing()
+                            ? whyStateMissing(descriptor.name())
+                            : "no member has an object of service '" + descriptor.name() + "' now"));
+        }
+        Optional<EntryCodec.Refusal> unknown = methods.admit(descriptor.name(), call);
+        if (unknown.isPresent()) {
+            return unknown;
         }
         refusal = Optional.empty();
         replication.ordered(call);
@@ -173,8 +217,7 @@ final class ReplicatedService implements ReplicationContext {
      */
     ByteBuffer replicate(MemberId member, ReplicaRequest request, long index) {
         boolean here = machine.isHere(member);
-        Optional<String> clash =
-                replicas.isEmpty() && !request.holds() ? Optional.empty() : descriptor.clash(request.descriptor());
+        Optional<String> clash = clash(request);
         if (clash.isPresent()) {
             return Responses.notExecuted(Outcome.Reason.REFUSED, clash.get());
         }
@@ -197,25 +240,32 @@ final class ReplicatedService implements ReplicationContext {
                 machine.offers().begin(new ObjectStateOffer(descriptor.name(), index, member, serviceState));
             }
             fetch = here ? Optional.of(new ObjectStateFetch()) : fetch;
-        } else if (request.object() && request.founds() && replicas.isEmpty()) {
+        } else if (request.object() && request.founds() && canBeFounded()) {
             found(member, request, index);
         } else {
             return Responses.waiting();
         }
-        descriptor = descriptor.withMethodsOf(request.descriptor());
+        methods.offer(member, request.methods());
         settle(index);
         return StateMachine.NOTHING;
+    }
+
+    private Optional<String> clash(ReplicaRequest request) {
+        return canBeFounded()
+                ? Optional.empty()
+                : descriptor
+                        .clash(request.descriptor())
+                        .or(() -> methods.clash(descriptor.name(), request.methods())
+                                .filter(why -> request.object()));
     }
 
     private void found(MemberId member, ReplicaRequest request, long index) {
         machine.lostAll(descriptor.name(), "all members that knew the result of the call are gone");
         ids.giveUpAll();
-        if (descriptor.stateful()) {
-            // The effects of those calls are lost with the state. Those of a stateless service are outside the group.
-            ids = new CallIds(machine::resultUnknown);
-        }
+
         descriptor = request.descriptor();
         generation = index;
+        history = ServiceOperation.history(member.incarnation(), index, ByteBuffer.wrap(request.initial()));
         replication = machine.algorithm(descriptor.algorithm()).create(this);
         serviceState.drop();
         serviceState = new ServiceState(descriptor.stateful());
@@ -291,6 +341,7 @@ final class ReplicatedService implements ReplicationContext {
 
     /** Notifies the algorithm of the present replicas, and starts this member's object if it may serve. */
     void settle(long index) {
+        methods.retain(replicas);
         List<MemberId> live = replicas.live();
         boolean serves = live.contains(self());
         if (!serves) {
@@ -317,12 +368,14 @@ final class ReplicatedService implements ReplicationContext {
                 && serviceState.isCurrent()
                 && serviceState.executor().isEmpty()
                 && !machine.registration(descriptor.name()).isLeaving()) {
-            machine.registered(descriptor.name()).ifPresent(object -> {
-                serviceState.attach(new ObjectExecutor(object, machine.context(), this));
-                machine.registration(descriptor.name()).attached(object);
-                show();
-                object.live().complete(info());
-            });
+            machine.registered(descriptor.name())
+                    .filter(object -> methods.isOffered(self(), object.methods()))
+                    .ifPresent(object -> {
+                        serviceState.attach(new ObjectExecutor(object, machine.context(), this));
+                        machine.registration(descriptor.name()).attached(object);
+                        show();
+                        object.live().complete(info());
+                    });
         }
     }
 
@@ -332,9 +385,9 @@ final class ReplicatedService implements ReplicationContext {
         machine.watch(object);
     }
 
-    void executed(ServiceCall call, ByteBuffer result) {
+    void executed(ServiceCall call, Optional<ByteBuffer> result) {
         serviceState.executed(call.index());
-        replication.executed(call, result);
+        result.ifPresentOrElse(known -> replication.executed(call, known), () -> replication.skipped(call));
     }
 
     void attempted(ObjectExecutor by, SpeculativeResult attempt) {
@@ -383,7 +436,7 @@ final class ReplicatedService implements ReplicationContext {
 
     @Override
     public void execute(ServiceCall call) {
-        append(ServiceOperation.of(call), false);
+        append(ServiceOperation.of(call, history), false);
     }
 
     @Override
@@ -393,11 +446,12 @@ final class ReplicatedService implements ReplicationContext {
             attempting = Optional.empty();
         }
         if (change.whole() || change.bytes().hasRemaining()) {
-            append(ServiceOperation.of(change, index), done);
+            append(ServiceOperation.of(change, index, history), done);
         }
     }
 
     private void append(ServiceOperation operation, boolean own) {
+        history = operation.history();
         fetch.ifPresent(half -> half.append(operation));
         serviceState.append(operation, own, machine.isMember());
     }
@@ -455,11 +509,16 @@ final class ReplicatedService implements ReplicationContext {
         mismatches.incrementAndGet();
         machine.counters().mismatches.increment();
         if (descriptor.compares()) {
+            if (member.equals(self())) {
+                machine.registered(descriptor.name())
+                        .ifPresent(object -> object.diverged().set(true));
+            }
             machine.context().eject(member, "service '" + descriptor.name() + "': " + why);
         }
     }
 
     private void show() {
+        isShownMissing = isStateMissing() && !serviceState.isCurrent();
         ServiceInfo now = descriptor.info(generation, replicas.info());
         if (!now.equals(shown)) {
             shown = now;
@@ -480,6 +539,6 @@ final class ReplicatedService implements ReplicationContext {
                 last.replicas(),
                 calls.get(),
                 mismatches.get(),
-                why);
+                why.isEmpty() && isShownMissing ? whyStateMissing(last.name()) : why);
     }
 }

@@ -40,9 +40,11 @@ record SavedServices(List<ReplicatedService> services) {
         ByteReader replicated = in.getSection(Limits.REPLICATION_BYTES);
         ReplicatedService service = maker.make(ServiceDescriptor.read(replicated));
         long generation = replicated.getLong();
+        long history = replicated.getLong();
         long calls = replicated.getLong();
-        service.restored(generation, calls, replicated.getList(Limits.REPLICAS, Replica::read));
+        service.restored(generation, history, calls, replicated.getList(Limits.REPLICAS, Replica::read));
         service.ids().read(replicated);
+        service.methods().restore(replicated);
         service.replication().restore(replicated);
         replicated.atEnd();
         for (int left = in.count(CallIds.LIMIT); left > 0; left--) {

@@ -1,33 +1,18 @@
 package org.consort.services.machine;
 
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.consort.service.ServiceInfo;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
-/**
- * The properties of a service that must be the same at all its replicas.
- *
- * @param parameters the fingerprint of each method's parameters, by its signature; empty unless the state consists of calls. An object that could not
- *     decode a call would lose its effect
- */
+/** The properties of a service that must be the same at all its replicas. */
 record ServiceDescriptor(
-        String name,
-        String algorithm,
-        String encoding,
-        boolean stateful,
-        boolean compares,
-        List<String> interfaces,
-        Map<String, Integer> parameters) {
+        String name, String algorithm, String encoding, boolean stateful, boolean compares, List<String> interfaces) {
 
     ServiceDescriptor {
         interfaces = List.copyOf(interfaces);
-        parameters = Collections.unmodifiableMap(new TreeMap<>(parameters));
     }
 
     /** Why an object with another descriptor can't replicate this service; empty if it can. */
@@ -39,20 +24,7 @@ record ServiceDescriptor(
         } else if (stateful != other.stateful) {
             return Optional.of(differs("state", stateful ? "yes" : "no", other.stateful ? "yes" : "no"));
         }
-        return parameters.entrySet().stream()
-                .filter(method ->
-                        !method.getValue().equals(other.parameters.getOrDefault(method.getKey(), method.getValue())))
-                .map(method -> "the parameters of " + method.getKey()
-                        + " have changed, so this object can't replay the calls of service '" + name
-                        + "': keep that method as it was, and add one with a new type")
-                .findFirst();
-    }
-
-    /** Adds the methods of a later version. */
-    ServiceDescriptor withMethodsOf(ServiceDescriptor other) {
-        Map<String, Integer> all = new TreeMap<>(other.parameters);
-        all.putAll(parameters);
-        return new ServiceDescriptor(name, algorithm, encoding, stateful, compares, interfaces, all);
+        return Optional.empty();
     }
 
     private String differs(String what, String here, String there) {
@@ -71,8 +43,6 @@ record ServiceDescriptor(
         out.putText(encoding);
         out.putByte((stateful ? 1 : 0) | (compares ? 2 : 0));
         out.putList(interfaces, ByteWriter::putText);
-        out.putInt(parameters.size());
-        parameters.forEach((signature, fingerprint) -> out.putText(signature).putInt(fingerprint));
     }
 
     static ServiceDescriptor read(ByteReader in) {
@@ -89,15 +59,6 @@ record ServiceDescriptor(
                 encoding,
                 (flags & 1) != 0,
                 (flags & 2) != 0,
-                in.getList(Limits.INTERFACES, each -> each.getText(Limits.NAME_BYTES)),
-                readParameters(in));
-    }
-
-    private static Map<String, Integer> readParameters(ByteReader in) {
-        Map<String, Integer> parameters = new TreeMap<>();
-        for (int left = in.getInt(0, Integer.MAX_VALUE); left > 0; left--) {
-            parameters.put(in.getText(), in.getInt());
-        }
-        return parameters;
+                in.getList(Limits.INTERFACES, each -> each.getText(Limits.NAME_BYTES)));
     }
 }

@@ -14,21 +14,38 @@ import org.consort.spi.replication.StateChange;
  * An operation that the log requires the objects of a service to apply: a call or a change of the state.
  *
  * @param index position in the log
+ * @param history a digest of all operations of the service up to this one
  * @param call true for a call that is to be executed, false for a change of the state
  * @param whole for a change: whether it is the whole state
  * @param origin for a call: the member whose caller waits for the result
  */
-record ServiceOperation(long index, boolean call, boolean whole, MemberId origin, byte[] bytes) {
+record ServiceOperation(long index, long history, boolean call, boolean whole, MemberId origin, byte[] bytes) {
 
     private static final MemberId NOBODY = new MemberId("nobody", 0);
     private static final int OVERHEAD_BYTES = 64;
 
-    static ServiceOperation of(ServiceCall call) {
-        return new ServiceOperation(call.index(), true, false, call.origin(), copy(call.request()));
+    static ServiceOperation of(ServiceCall call, long before) {
+        return new ServiceOperation(
+                call.index(),
+                history(before, call.index(), call.request()),
+                true,
+                false,
+                call.origin(),
+                copy(call.request()));
     }
 
-    static ServiceOperation of(StateChange change, long index) {
-        return new ServiceOperation(index, false, change.whole(), NOBODY, copy(change.bytes()));
+    static ServiceOperation of(StateChange change, long index, long before) {
+        return new ServiceOperation(
+                index, history(before, index, change.bytes()), false, change.whole(), NOBODY, copy(change.bytes()));
+    }
+
+    /** Extends a digest. An index alone identifies no state, because a group that has lost entries uses their indexes again. */
+    static long history(long before, long index, ByteBuffer bytes) {
+        return mix(mix(before + index) + CallIds.checksum(bytes.duplicate()));
+    }
+
+    private static long mix(long value) {
+        return Long.rotateLeft(value * 0x9e3779b97f4a7c15L, 29);
     }
 
     ServiceCall asCall() {
@@ -48,6 +65,7 @@ record ServiceOperation(long index, boolean call, boolean whole, MemberId origin
     ByteBuffer header() {
         return new ByteWriter(OVERHEAD_BYTES)
                 .putLong(index)
+                .putLong(history)
                 .putByte((call ? 1 : 0) | (whole ? 2 : 0))
                 .putId(origin)
                 .buffer();
@@ -56,11 +74,12 @@ record ServiceOperation(long index, boolean call, boolean whole, MemberId origin
     static ServiceOperation read(ByteStreamReader in) throws IOException {
         ByteReader header = in.getSection(Limits.NAME_BYTES);
         long index = header.getLong();
+        long history = header.getLong();
         int flags = header.getByte();
         MemberId origin = header.getId();
         header.atEnd();
         byte[] bytes = in.getBytes(Math.max(StateChange.MAX_BYTES, ServiceCall.MAX_REQUEST_BYTES));
-        return new ServiceOperation(index, (flags & 1) != 0, (flags & 2) != 0, origin, bytes);
+        return new ServiceOperation(index, history, (flags & 1) != 0, (flags & 2) != 0, origin, bytes);
     }
 
     static byte[] copy(ByteBuffer bytes) {

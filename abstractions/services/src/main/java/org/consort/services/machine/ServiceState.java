@@ -75,13 +75,8 @@ final class ServiceState {
 
     void attach(ObjectExecutor next) {
         executor = Optional.of(next);
-        if (stateful) {
-            next.load(checkpoint);
-        }
-        for (ServiceOperation operation : operations) {
-            unfinished += operation.call() ? 1 : 0;
-            next.perform(operation);
-        }
+        unfinished += (int) operations.stream().filter(ServiceOperation::call).count();
+        next.begin(stateful ? Optional.of(checkpoint) : Optional.empty(), operations());
         compact();
     }
 

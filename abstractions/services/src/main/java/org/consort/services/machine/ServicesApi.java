@@ -187,6 +187,10 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     private CompletableFuture<Object> callWithJson(String service, String id, byte[] request) {
         checkName(service);
+        Optional<String> nested = registry.whyNoCall(service);
+        if (nested.isPresent()) {
+            return failed(Outcome.Reason.REFUSED, nested.get());
+        }
         Optional<ServicesStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return CallbackFuture.failed(notYet());
@@ -217,6 +221,10 @@ final class ServicesApi implements Services, ServiceInvoker {
         int inChain = chain.lastIndexOf(invocation.service());
         if (inChain >= 0 && (waits || inChain == chain.size() - 1)) {
             return refuseCycle(chain, invocation.service());
+        }
+        Optional<String> nested = registry.whyNoCall(invocation.service());
+        if (nested.isPresent()) {
+            return failed(Outcome.Reason.REFUSED, nested.get());
         }
         Optional<ServicesStateMachine> at = registry.serving();
         if (at.isEmpty()) {
@@ -265,7 +273,7 @@ final class ServicesApi implements Services, ServiceInvoker {
                         + " or pass what the other service needs as an argument");
     }
 
-    private CompletableFuture<ByteBuffer> failed(Outcome.Reason reason, String detail) {
+    private <T> CompletableFuture<T> failed(Outcome.Reason reason, String detail) {
         registry.counters().refused.increment();
         return CallbackFuture.failed(new NotExecutedException(reason, detail));
     }

@@ -27,6 +27,7 @@ public final class ServicesFactory implements ModelFactory {
     static final String NAME = "services";
 
     private final Map<String, ReplicationAlgorithm> algorithms = new ConcurrentHashMap<>();
+    private final Map<Thread, String> active = new ConcurrentHashMap<>();
 
     /** Called by the service runtime or the service loader. Finds the algorithms on the class path. */
     public ServicesFactory() {
@@ -66,6 +67,6 @@ public final class ServicesFactory implements ModelFactory {
     @Override
     public Model create(Settings settings, Group group) {
         var unused = settings.allow(List.of());
-        return new ServicesModel(group, algorithms);
+        return new ServicesModel(group, algorithms, active);
     }
 }

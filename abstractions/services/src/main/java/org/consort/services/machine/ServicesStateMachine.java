@@ -355,6 +355,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         services.values().forEach(this::removeIfEnded);
         offers.retain(present);
         if (isMember()) {
+            registry.handOver(this);
             registry.names().forEach(name -> registration(name).look());
         }
         if (joins && isMember()) {

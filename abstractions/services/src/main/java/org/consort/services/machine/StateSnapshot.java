@@ -17,7 +17,7 @@ import org.consort.spi.model.Snapshot;
  */
 record StateSnapshot(List<Part> parts) implements Snapshot {
 
-    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535632);
+    static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535633);
 
     /** One service. */
     record Part(
@@ -45,12 +45,14 @@ record StateSnapshot(List<Part> parts) implements Snapshot {
         ByteWriter out = new ByteWriter();
         service.descriptor().writeTo(out);
         out.putLong(service.generation());
+        out.putLong(service.history());
         out.putLong(service.calls());
         out.putInt(service.replicas().all().size());
         for (Replica replica : service.replicas().all()) {
             replica.writeTo(out);
         }
         service.ids().write(out);
+        service.methods().save(out);
         service.replication().save(out);
         return out.toBytes();
     }

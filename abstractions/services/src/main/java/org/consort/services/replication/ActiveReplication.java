@@ -77,6 +77,16 @@ final class ActiveReplication implements Replication {
             }
         }
         digest = digest.with(result);
+        finished(call);
+    }
+
+    @Override
+    public void skipped(ServiceCall call) {
+        digest = Digest.PARTIAL;
+        finished(call);
+    }
+
+    private void finished(ServiceCall call) {
         if (marks.isMark(call.index())) {
             report(call.index(), digest);
             digest = Digest.WHOLE;

@@ -1,10 +1,14 @@
 package org.consort.services.machine;
 
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Member;
 import org.consort.service.Services;
+import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.testkit.abstraction.ClusterNode;
 import org.consort.testkit.abstraction.ModelCluster;
@@ -12,9 +16,28 @@ import org.consort.testkit.abstraction.ModelCluster;
 /** Members with replicated services. A tick is half a second. */
 final class Cluster extends ModelCluster<Cluster.Node> {
 
+    private static final Map<Thread, String> ACTIVE = new ConcurrentHashMap<>();
+
+    /** The models of the processes that are still running when their next incarnation begins. */
+    private final Map<String, Model> running = new HashMap<>();
+
     Cluster(int members) {
         super(members);
         start();
+    }
+
+    /** All nodes keep running, and replay the whole log under new incarnations. */
+    void recover() {
+        nodes.forEach(node -> running.put(node.member.name(), node.model));
+        restart();
+        settle();
+    }
+
+    /** An excluded node joins under this name, with the state of the first member. */
+    void rejoin(Node excluded, String name) {
+        running.put(name, excluded.model);
+        join();
+        settle();
     }
 
     Services at(int node) {
@@ -36,7 +59,12 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     final class Node extends ClusterNode<ServicesStateMachine> {
 
         Node(Member member) {
-            super(Cluster.this, member, group -> new ServicesModel(group, algorithms()), ServicesStateMachine.class);
+            super(
+                    Cluster.this,
+                    member,
+                    group -> Optional.ofNullable(running.remove(member.name()))
+                            .orElseGet(() -> new ServicesModel(group, algorithms(), ACTIVE)),
+                    ServicesStateMachine.class);
         }
 
         Services services() {

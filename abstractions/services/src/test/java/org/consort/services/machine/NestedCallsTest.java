@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +75,23 @@ class NestedCallsTest {
 
         assertEquals("done", cluster.settled(a.run(true)));
         assertEquals("", why());
+    }
+
+    @Test
+    void an_active_service_can_call_no_service_of_any_group() {
+        for (Cluster in : List.of(cluster, new Cluster(1))) {
+            Step inner = replicate(in, 0, "inner", nested -> DONE);
+            try (var unused = cluster.at(0)
+                    .replicate(Step.class, "outer", nested -> settled(in, inner.run(false)))
+                    .stateless()
+                    .active()) {
+                String answer =
+                        cluster.settled(cluster.at(0).proxy(Step.class, "outer").run(true));
+
+                assertTrue(answer.contains("REFUSED") && answer.contains("hot-standby"), answer);
+            }
+            cluster.settle();
+        }
     }
 
     private String why() {

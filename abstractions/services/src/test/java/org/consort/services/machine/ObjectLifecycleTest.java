@@ -3,13 +3,11 @@ package org.consort.services.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +19,6 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
-import org.consort.service.Replicated;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
 import org.junit.jupiter.api.Test;
@@ -423,20 +420,6 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void if_all_that_had_the_state_are_gone_the_next_one_begins_anew_after_a_while() {
-        Cluster cluster = new Cluster(2);
-        replicate(cluster, 0, new PlainNotesService(), "active");
-        add(cluster, 1, "lost");
-        long generation = cluster.at(0).list().get("ledger").generation();
-        cluster.crash(0);
-        replicate(cluster, 0, new PlainNotesService(), "active");
-        assertEquals(List.of(), cluster.at(0).list().get("ledger").replicas());
-        cluster.tick(10);
-        assertEquals(1, add(cluster, 0, "first"));
-        assertNotEquals(generation, cluster.at(0).list().get("ledger").generation());
-    }
-
-    @Test
     void a_slow_object_is_given_up_and_gets_the_state_anew() {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing fast = new PlainNotesService.Growing();
@@ -562,45 +545,5 @@ class ObjectLifecycleTest {
     /** Has no state. */
     interface Greeter {
         CompletableFuture<String> greet(String name);
-    }
-
-    interface Cents {
-        void book(List<Long> amounts);
-    }
-
-    interface Euros {
-        void book(List<Double> amounts);
-    }
-
-    @Test
-    void an_object_that_could_not_replay_the_calls_is_refused_by_name() {
-        class Stateful implements Replicated {
-            @Override
-            public void save(OutputStream out) {}
-
-            @Override
-            public void load(InputStream in) {}
-        }
-        class Old extends Stateful implements Cents {
-            @Override
-            public void book(List<Long> amounts) {}
-        }
-        class Next extends Stateful implements Euros {
-            @Override
-            public void book(List<Double> amounts) {}
-        }
-        Cluster cluster = new Cluster(1);
-        try (Registration unused =
-                cluster.at(0).replicate(Cents.class, "books", new Old()).active()) {
-            cluster.settle();
-        }
-        cluster.settle();
-        cluster.at(0).replicate(Euros.class, "books", new Next()).active();
-
-        assertTrue(assertThrows(
-                        CompletionException.class,
-                        () -> cluster.settled(cluster.at(0).ready("books")))
-                .toString()
-                .contains("parameters of book("));
     }
 }

@@ -38,13 +38,7 @@ class ServicesContractTest extends AbstractionContract {
         String algorithm = random.chance(0.5) ? "active" : "hot-standby";
         byte[] bytes = ("v" + random.any()).getBytes(StandardCharsets.UTF_8);
         ServiceDescriptor descriptor = new ServiceDescriptor(
-                name,
-                algorithm,
-                "plain",
-                random.chance(0.8),
-                random.chance(0.5),
-                List.of("java.lang.Runnable"),
-                Map.of());
+                name, algorithm, "plain", random.chance(0.8), random.chance(0.5), List.of("java.lang.Runnable"));
         long generation = random.between(2, 12);
         return switch (random.below(10)) {
             case 0, 1, 2 ->
@@ -55,6 +49,7 @@ class ServicesContractTest extends AbstractionContract {
                         random.chance(0.6),
                         generation,
                         ServiceProperties.of(Map.of("number", random.below(3))),
+                        random.chance(0.5) ? Map.of("run()", random.below(2)) : Map.of(),
                         random.chance(0.5) ? bytes : new byte[0]));
             case 3 -> EntryCodec.retire(name, random.chance(0.5));
             case 4 ->

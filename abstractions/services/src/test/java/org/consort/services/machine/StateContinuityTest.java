@@ -1,0 +1,180 @@
+package org.consort.services.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.consort.Registration;
+import org.consort.service.Replicated;
+import org.consort.spi.service.JsonCall;
+import org.consort.spi.service.ServiceInvoker;
+import org.junit.jupiter.api.Test;
+
+/** No call is lost, skipped or repeated when members recover, replicas disappear, or the interface changes. */
+class StateContinuityTest {
+
+    private final Cluster cluster = new Cluster(2);
+    private final PlainNotesService notes = new PlainNotesService();
+
+    private <T> Registration replicate(int at, Class<T> type, T object) {
+        Registration registration = cluster.at(at).replicate(type, "s", object).active();
+        cluster.settle();
+        return registration;
+    }
+
+    private NotesService proxy() {
+        return cluster.at(0).proxy(NotesService.class, "s");
+    }
+
+    private int add(String text) {
+        return cluster.settled(proxy().addLater(text));
+    }
+
+    private void assertFails(String message, CompletableFuture<?> future) {
+        String failure = assertThrows(CompletionException.class, () -> cluster.settled(future))
+                .toString();
+        assertTrue(failure.contains(message), failure);
+    }
+
+    @Test
+    void an_object_executes_each_call_once_across_a_recovery() {
+        replicate(0, NotesService.class, notes);
+        JsonCall first = new JsonCall("s", "add", List.of("a"), "id");
+        Object result = cluster.settled(((ServiceInvoker) cluster.at(0)).invoke(first));
+        var unused = proxy().addLater("only ordered");
+        cluster.orderNext();
+        Cluster.Node old = cluster.nodes.get(0);
+
+        cluster.recover();
+        old.settle();
+
+        assertEquals(result, cluster.settled(((ServiceInvoker) cluster.at(0)).invoke(first)));
+        assertEquals(3, add("c"));
+        assertEquals(3, notes.executed);
+    }
+
+    @Test
+    void results_that_are_no_longer_kept_cause_no_mismatch() {
+        replicate(0, NotesService.class, notes);
+        replicate(1, NotesService.class, new PlainNotesService());
+        add("x".repeat(60_000));
+        for (int i = 0; i < 200; i++) {
+            cluster.settled(proxy().all());
+        }
+
+        cluster.recover();
+
+        assertEquals(2, add("b"));
+        assertEquals(2, notes.executed);
+        assertEquals("0", cluster.at(0).statistics().get("services.mismatches"));
+    }
+
+    @Test
+    void an_object_that_has_followed_another_history_loads_the_state() {
+        Cluster other = new Cluster(2);
+        other.at(0).replicate(NotesService.class, "s", notes).active();
+        other.settle();
+        for (String text : List.of("other", "same")) {
+            other.settled(other.at(0).proxy(NotesService.class, "s").addLater(text));
+        }
+        Cluster.Node loser = other.nodes.get(0);
+        other.crash(0);
+        replicate(0, NotesService.class, new PlainNotesService());
+        add("own");
+        add("same");
+
+        cluster.rejoin(loser, "m2");
+
+        assertEquals(List.of("own", "same"), notes.texts);
+    }
+
+    @Test
+    void a_service_whose_state_is_gone_begins_again_only_after_it_is_removed() {
+        replicate(0, NotesService.class, notes);
+        add("lost");
+        cluster.crash(0);
+        replicate(0, NotesService.class, new PlainNotesService());
+        CompletableFuture<Integer> waiting = proxy().addLater("refused");
+        cluster.tick(10);
+
+        assertFails("no member has the state", waiting);
+        assertFails("no member has the state", cluster.at(0).ready("s"));
+
+        cluster.settled(cluster.at(0).remove("s"));
+        cluster.settled(cluster.at(0).ready("s"));
+        assertEquals(1, add("first"));
+    }
+
+    @Test
+    void the_only_replica_brings_the_state_back_when_it_rejoins() {
+        replicate(0, NotesService.class, notes);
+        add("kept");
+        Cluster.Node excluded = cluster.nodes.get(0);
+        cluster.crash(0);
+
+        cluster.rejoin(excluded, "m2");
+
+        assertEquals(2, add("next"));
+        assertEquals(2, notes.executed);
+    }
+
+    interface Old {
+        CompletableFuture<Void> open();
+    }
+
+    interface Cents extends Old {
+        CompletableFuture<Void> book(List<Long> amounts);
+    }
+
+    interface Euros extends Old {
+        CompletableFuture<Void> book(List<Double> amounts);
+    }
+
+    private <T> Registration replicate(int at, Class<T> type) {
+        return replicate(
+                at,
+                type,
+                type.cast(Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type, Replicated.class},
+                        (self, method, arguments) -> CompletableFuture.completedFuture(null))));
+    }
+
+    @Test
+    void a_new_method_can_be_called_once_all_objects_have_it() {
+        replicate(0, Cents.class);
+        Registration old = replicate(1, Old.class);
+        Cents cents = cluster.at(0).proxy(Cents.class, "s");
+
+        cluster.settled(cents.open());
+        assertFails("not all objects", cents.book(List.of(1L)));
+        assertFails(
+                "not all objects",
+                ((ServiceInvoker) cluster.at(0)).invoke(new JsonCall("s", "book", List.of(List.of()), "id")));
+
+        old.close();
+        cluster.settle();
+        cluster.settled(cents.book(List.of(1L)));
+    }
+
+    @Test
+    void an_object_that_could_not_replay_the_calls_is_refused_by_name() {
+        replicate(0, Cents.class);
+        cluster.settled(cluster.at(0).proxy(Cents.class, "s").book(List.of(1L)));
+        cluster.join();
+
+        replicate(1, Euros.class);
+        replicate(2, Old.class);
+
+        assertFails("parameters of book(", cluster.at(1).ready("s"));
+        assertFails("book(java.util.List) is missing", cluster.at(2).ready("s"));
+
+        cluster.replace(0, next -> {});
+        replicate(0, Old.class);
+        assertFails("is missing", cluster.at(0).ready("s"));
+    }
+}
