@@ -41,6 +41,7 @@ final class LogCompactor {
     private boolean closed;
     private boolean ended;
     private long takenIndex = -1;
+    private long limitBytes;
 
     /**
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
@@ -54,13 +55,16 @@ final class LogCompactor {
         this.epochLog = epochLog;
         this.machine = machine;
         this.continues = continues;
-        reserveSpace(0);
+        setLimit(0);
     }
 
-    /** Nothing is deleted until the log has reached its limit and another snapshot is on disk. */
-    private void reserveSpace(long snapshotBytes) {
-        long bytes = context.settings().bounds().storageLogBytes() + snapshotBytes;
-        context.environment().dataDirectory().reserve(context.name(), bytes);
+    /** Lets the log grow as long as the last snapshot, so that snapshots cost in proportion to the writes. */
+    private void setLimit(long snapshotBytes) {
+        // A restart holds the whole log in memory, beside the state.
+        long affordable = Math.min(snapshotBytes, Runtime.getRuntime().maxMemory() / 8);
+        limitBytes = Math.max(context.settings().bounds().storageLogBytes(), affordable);
+        // Nothing is deleted until the log has reached its limit and another snapshot is on disk.
+        context.environment().dataDirectory().reserve(context.name(), limitBytes + snapshotBytes);
     }
 
     EpochLog epochLog() {
@@ -85,7 +89,7 @@ final class LogCompactor {
 
     /** Another snapshot at the same index would not make the log shorter. */
     private boolean isDue(GroupSnapshot.Source state) {
-        boolean isLong = epochLog.bytes() > context.settings().bounds().storageLogBytes();
+        boolean isLong = epochLog.bytes() > limitBytes;
         boolean further = state.lastIndex() > takenIndex;
         return !ended && (again || !epochLog.hasBegun() || isLong && further);
     }
@@ -139,7 +143,7 @@ final class LogCompactor {
         step = Step.IDLE;
         again = false;
         if (!closed) {
-            reserveSpace(bytes);
+            setLimit(bytes);
             epochLog.begins(generation);
             stored.run();
         }
