@@ -1,5 +1,6 @@
 package org.consort;
 
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -138,6 +139,16 @@ public interface Group extends Messenger {
      *     A read has no effect, so it is always safe to try again
      */
     CompletableFuture<Receipt> readPoint();
+
+    /**
+     * Writes a backup of all models, for {@code consort restore}. It contains everything that the group had acknowledged before this call. The
+     * group continues meanwhile. The backup is not encrypted, so give it only to operators.
+     *
+     * @param out written and flushed on a worker thread, and not closed. It may block
+     * @return the position of the last entry in the backup. Fails like {@link #readPoint}; with {@link Outcome.Reason#BUSY} if this member is
+     *     writing another backup, or lacks a part of the state; and with {@link Outcome.Reason#REFUSED} if the stream fails
+     */
+    CompletableFuture<Receipt> backup(OutputStream out);
 
     /**
      * Registers a listener until the registration is closed. The listener first receives the current view and the last reported state.

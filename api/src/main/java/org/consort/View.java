@@ -89,13 +89,13 @@ public record View(
     }
 
     /**
-     * Whether the group was founded, forced or continued from an older copy since it had the given line. It may then have lost entries, and its
+     * Whether the group was founded, restored, forced or continued from an older copy since it had the given line. It may then have lost entries, and its
      * line has a {@linkplain #startMillis time}. Under {@link Policy#LAST_SURVIVOR}, a line that was not forced counts as a side of a partition.
      *
      * @param previousLine 0 if there was none
      */
     public boolean restartsAfter(long previousLine) {
-        boolean isSide = policy == Policy.LAST_SURVIVOR && forces(line) == forces(previousLine);
+        boolean isSide = number > 1 && policy == Policy.LAST_SURVIVOR && forces(line) == forces(previousLine);
         return previousLine == 0 || line != previousLine && !isSide;
     }
 

@@ -217,9 +217,11 @@ final class Routes {
                 RevisionRequest.getDefaultInstance(),
                 cluster::hash);
         unsupported("etcdserverpb.Maintenance/Hash", "there is no database file; use HashKV");
-        unsupported(
+        add(
                 "etcdserverpb.Maintenance/Snapshot maintenance/snapshot",
-                "there is no file in etcd's format; to copy the keys, use 'etcdctl make-mirror'");
+                EMPTY,
+                true,
+                call -> request -> SnapshotStream.send(call, store));
         unsupported(
                 "etcdserverpb.Maintenance/MoveLeader maintenance/transfer-leadership",
                 "the group elects another leader when you stop this one");

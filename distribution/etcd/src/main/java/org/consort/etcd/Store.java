@@ -214,6 +214,11 @@ final class Store {
         }
     }
 
+    /** Whether these rights come from an operator's token in Consort's token file. */
+    boolean isOperator(Access access) {
+        return tokenFile.isPresent() && access.isRoot() && access.user().isEmpty();
+    }
+
     /** Reads the users linearizably. */
     CompletableFuture<Users> currentUsers() {
         return withTables(() -> database.read(AUTH, authKey)).thenApply(this::users);

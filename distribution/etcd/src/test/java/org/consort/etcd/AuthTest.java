@@ -47,6 +47,7 @@ import org.consort.etcd.proto.PutRequest;
 import org.consort.etcd.proto.PutResponse;
 import org.consort.etcd.proto.RequestOp;
 import org.consort.etcd.proto.RoleRequest;
+import org.consort.etcd.proto.SnapshotResponse;
 import org.consort.etcd.proto.TxnRequest;
 import org.consort.etcd.proto.UserAddOptions;
 import org.consort.etcd.proto.UserAddRequest;
@@ -81,6 +82,27 @@ class AuthTest extends ThreeServers {
         a.with("token", logIn(a, "root", "secret"));
         token = logIn(a, "u", "secret");
         b.with("token", token);
+    }
+
+    @Test
+    void only_root_gets_a_backup_and_not_of_other_tables() {
+        assertFails(EtcdError.PERMISSION_DENIED, () -> backup(b));
+        assertTrue(backup(a).startsWith("Consort backup"));
+
+        database().create("other").join();
+        database().put("other", Key.of("secret"), new byte[1]).join();
+        String refusal =
+                assertThrows(StatusRuntimeException.class, () -> backup(a)).toString();
+        assertTrue(refusal.contains("other tables"), refusal);
+    }
+
+    private static String backup(TestClient client) {
+        return client.call(
+                        "etcdserverpb.Maintenance/Snapshot",
+                        EmptyRequest.newBuilder(),
+                        SnapshotResponse.getDefaultInstance())
+                .getBlob()
+                .toStringUtf8();
     }
 
     @Test

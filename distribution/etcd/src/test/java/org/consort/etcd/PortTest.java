@@ -71,7 +71,7 @@ class PortTest extends ThreeServers {
         assertError(400, "invalid body", post("/v3/kv/put", "{\"key\":"));
         assertError(400, "invalid body", post("/v3/kv/put", "[".repeat(100_000)));
         assertError(400, "values", post("/v3/kv/put", "{\"x\":[" + "0,".repeat(100_000) + "0]}"));
-        assertError(501, "make-mirror", post("/v3/maintenance/snapshot", ""));
+        assertError(501, "one version", post("/v3/maintenance/downgrade", ""));
         assertError(404, "no such path", post("/v2/keys", ""));
     }
 

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -38,9 +39,15 @@ final class Client {
     private static final int FRAME_LIMIT = 1 << 20;
 
     private final Path socket;
+    private final OutputStream output;
     private volatile boolean answered;
 
     Client(Path socket) {
+        this(socket, System.out);
+    }
+
+    Client(Path socket, OutputStream output) {
+        this.output = output;
         this.socket = socket;
     }
 
@@ -174,7 +181,7 @@ final class Client {
             }
             byte[] piece = in.readNBytes(length);
             switch (type) {
-                case OUTPUT -> print(System.out, piece);
+                case OUTPUT -> print(output, piece);
                 case ERROR -> print(System.err, piece);
                 case PROMPT -> answer(prompt.orElseThrow(), text(piece), channel);
                 case WORDS -> prompt.orElseThrow().learn(text(piece).lines().toList());
@@ -190,7 +197,7 @@ final class Client {
         return piece.length == 1 ? "" : new String(piece, StandardCharsets.UTF_8);
     }
 
-    private static void print(java.io.PrintStream to, byte[] piece) {
+    private static void print(OutputStream to, byte[] piece) throws IOException {
         to.write(piece, 0, piece.length);
         to.flush();
     }

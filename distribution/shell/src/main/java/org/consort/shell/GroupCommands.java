@@ -30,6 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
             "osgi.command.scope=consort",
             "osgi.command.function=group",
             "osgi.command.function=submit",
+            "osgi.command.function=backup",
             "osgi.command.function=stack",
             "osgi.command.function=status",
             "osgi.command.function=help"
@@ -82,6 +83,17 @@ public final class GroupCommands {
             default ->
                 throw arguments.wrong("unknown subcommand '" + verb + "'; closest match: "
                         + NameSuggestions.to(verb, GROUP_VERBS).get(0));
+        }
+    }
+
+    /** Writes a backup to the session's output. Only {@code consort backup} calls this, and verifies what it receives. */
+    public void backup(CommandSession session, Object[] given) {
+        if (given.length == 0 || !"--binary".equals(String.valueOf(given[0]))) {
+            throw new CommandFailure("run 'consort backup FILE' outside this shell");
+        }
+        Group group = given.length > 1 ? groups.named(String.valueOf(given[1])) : groups.only();
+        if (Outcome.of(group.backup(session.getConsole())).join() instanceof Outcome.Failure<?> failure) {
+            throw new CommandFailure(failure.detail());
         }
     }
 

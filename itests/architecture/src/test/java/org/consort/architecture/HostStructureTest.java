@@ -40,6 +40,7 @@ class HostStructureTest {
                     ".models",
                     ".discovery",
                     ".membership",
+                    ".backup",
                     ".recovery",
                     ".join",
                     ".merge",

@@ -31,7 +31,7 @@ record Module(String path, Path folder) {
 
     static final String TESTKIT = "itests/testkit";
 
-    /** Its doctor greets seeds as a member does, at the group's security level. */
+    /** Its doctor greets seeds as a member does, at the group's security level, and its offline tools read logs. */
     private static final String LAUNCHER = "distribution/launcher";
 
     /** Parts that modules of the same layer take along, as copies in their own bundles. */

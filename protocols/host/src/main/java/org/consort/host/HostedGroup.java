@@ -1,5 +1,6 @@
 package org.consort.host;
 
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -383,6 +384,12 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     public CompletableFuture<Receipt> readPoint() {
         LocalMember of = local;
         return of == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : ValueFuture.of(of.readPoint());
+    }
+
+    @Override
+    public CompletableFuture<Receipt> backup(OutputStream out) {
+        LocalMember of = local;
+        return of == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : of.backup(out);
     }
 
     @Override

@@ -262,7 +262,7 @@ class FailureTest {
             assertTrue(
                     cluster.group(failing).stateDetail().matches(".*model .* threw .*planted.*"), cluster.standing());
             assertTrue(
-                    log.lines().anyMatch(line -> line.matches(".*CONSORT-H111.* member=" + failing + ".*planted")),
+                    log.lines().anyMatch(line -> line.matches(".*CONSORT-H111.* member=" + failing + ".*planted.*")),
                     log);
         }
     }

@@ -26,8 +26,8 @@ public final class RemoteCommand {
     private static final List<String> FOR_ALL =
             List.of("--at HOST:PORT", "--token FILE", "--home DIR", "--group GROUP", "--json", WatchOption.OPTION);
     private static final List<String> OF_SCRIPT = List.of(
-            "create", "start", "run", "stop", "status", "shell", "doctor", "sandbox", "etcd", "demo", "prepare",
-            "help");
+            "create", "start", "run", "stop", "status", "shell", "doctor", "backup", "restore", "log", "sandbox",
+            "etcd", "demo", "prepare", "help");
     private static final String OPTIONS = """
             --at HOST:PORT is the address of the node's HTTP API. --token FILE contains a token, if the node requires one. The default is the node in
             --home DIR, CONSORT_HOME or the distribution. GROUP is optional if the node is in only one group. --json prints the raw response.

@@ -1,5 +1,6 @@
 package org.consort.testkit.abstraction;
 
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -94,6 +95,11 @@ public final class StubGroup implements Group {
     @Override
     public CompletableFuture<Receipt> submit(ByteBuffer payload, String id) {
         return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletableFuture<Receipt> backup(OutputStream out) {
+        return readPoint();
     }
 
     @Override

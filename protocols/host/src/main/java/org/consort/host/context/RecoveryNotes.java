@@ -23,6 +23,7 @@ public final class RecoveryNotes {
     private final Map<String, Long> tried = new HashMap<>();
     private long latestIncarnation;
     private long lastLine;
+    private volatile boolean hasBackup;
     private volatile boolean setAside;
     private volatile boolean lastViewUnreadable;
     private volatile Set<String> others = Set.of();
@@ -57,6 +58,16 @@ public final class RecoveryNotes {
         return behindMillis <= 0
                 ? timeBasedId
                 : View.siblingLine(0, timeBasedId + (behindMillis << Short.SIZE) + LINE_MARGIN);
+    }
+
+    /** Whether an operator has left a backup on disk, from which this node is to found the group. */
+    public boolean hasBackup() {
+        return hasBackup;
+    }
+
+    /** Any thread. */
+    public void hasBackup(boolean so) {
+        hasBackup = so;
     }
 
     /** The greatest incarnation of this node that others, or its files, know of. */

@@ -11,6 +11,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.host.backup.BackupRestore;
 import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
@@ -72,6 +73,7 @@ public final class Joiner {
     private final CrashReports crashReports;
     private final TransportRedirect redirect;
     private final RetainedStateRestart retainedRestart;
+    private final BackupRestore backup;
     private @Nullable StateReceiver receiver;
     private Optional<String> denied = Optional.empty();
     private int stalls;
@@ -98,6 +100,7 @@ public final class Joiner {
         this.crashReports = crashReports;
         this.redirect = redirect;
         this.retainedRestart = new RetainedStateRestart(context, state, membership, models, search, redirect);
+        this.backup = new BackupRestore(context, state, membership, models);
     }
 
     // ---- 1. search
@@ -110,7 +113,7 @@ public final class Joiner {
         StateReceiver coming = receiver;
         if (coming != null) {
             coming.tick(nowNanos);
-        } else if (!retainedRestart.isRestoring()) {
+        } else if (!isRestoring()) {
             search.tick(nowNanos);
             askNext(nowNanos);
             endRound(nowNanos);
@@ -175,7 +178,7 @@ public final class Joiner {
     /** A node answered. */
     public void answered(MemberId from, JoinResponse response, long nowNanos) {
         Optional<Seed> seed = search.seedOf(from);
-        if (context.phase() != Phase.JOINING || receiver != null || retainedRestart.isRestoring() || seed.isEmpty()) {
+        if (context.phase() != Phase.JOINING || receiver != null || isRestoring() || seed.isEmpty()) {
             return;
         }
         search.learnFrom(response);
@@ -213,7 +216,9 @@ public final class Joiner {
     private void accepted(MemberId by, JoinResponse response) {
         LOG.info("group={} member={} sponsor={}", context.name(), context.self(), by);
         retainedRestart.refuseForce(by + " is in the group, and is admitting this node");
-        if (!recovery.yieldToRunningGroup()) {
+        if (context.notes().hasBackup() && !recovery.hasLog()) {
+            backup.refuseToJoin(by);
+        } else if (!recovery.yieldToRunningGroup()) {
             state.missing().learn(response.others());
             receiver = new StateReceiver(context, state, models, peers, sender, this, by);
             context.explain(by + " is admitting this node; waiting for the group's state");
@@ -281,7 +286,7 @@ public final class Joiner {
 
     /** Whether another thread is restoring the models. */
     public boolean isRestoring() {
-        return retainedRestart.isRestoring() || receiver != null && receiver.isRestoring();
+        return backup.isRestoring() || retainedRestart.isRestoring() || receiver != null && receiver.isRestoring();
     }
 
     // ---- 4. ready
@@ -312,7 +317,7 @@ public final class Joiner {
     // ---- if no member is found
 
     private void endRound(long nowNanos) {
-        if (receiver != null || !search.endRound() || retainedRestart.decideForce()) {
+        if (receiver != null || backup.isRestoring() || !search.endRound() || retainedRestart.decideForce()) {
             return;
         }
         HostSettings.Found found = context.settings().found();
@@ -324,6 +329,8 @@ public final class Joiner {
                 retainedRestart.restore();
             } else if (models.isUsed()) {
                 context.finish(End.RENEWED, "the group whose state this node was restoring is gone");
+            } else if (context.notes().hasBackup()) {
+                backup.found();
             } else {
                 membership.found();
             }

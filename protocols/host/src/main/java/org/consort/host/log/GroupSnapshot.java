@@ -195,6 +195,24 @@ public final class GroupSnapshot {
 
     /** Restores the models from any stream. */
     public static Head restore(InputStream in, StateMachineLookup models) throws IOException {
+        return read(in, (name, part) -> {
+            StateMachineLookup.Model model = models.all().stream()
+                    .filter(candidate -> candidate.name().equals(name))
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new IOException("the group has model '" + name + "', which this node does not have"));
+            model.machine().restore(part);
+        });
+    }
+
+    /** Receives the state of each model. */
+    public interface ModelReader {
+        /** Reads as much as it needs. */
+        void read(String model, InputStream state) throws IOException;
+    }
+
+    /** Reads a whole snapshot. */
+    public static Head read(InputStream in, ModelReader reader) throws IOException {
         try {
             InputStream headPart = StreamFraming.from(in);
             byte[] bytes = headPart.readNBytes(HEAD_LIMIT_BYTES);
@@ -202,13 +220,8 @@ public final class GroupSnapshot {
             List<String> names = new ArrayList<>();
             Head head = readHead(ByteReader.of(bytes), in, names);
             for (String name : names) {
-                StateMachineLookup.Model model = models.all().stream()
-                        .filter(candidate -> candidate.name().equals(name))
-                        .findFirst()
-                        .orElseThrow(() ->
-                                new IOException("the group has model '" + name + "', which this node does not have"));
                 InputStream part = StreamFraming.from(in);
-                model.machine().restore(part);
+                reader.read(name, part);
                 StreamFraming.skip(part);
             }
             return head;

@@ -56,11 +56,21 @@ public final class LogApplier {
     private int done;
 
     public LogApplier(MemberId self, SubmissionQueue submissions, GroupContext host, HostEntries hostEntries) {
+        this(self, submissions, host.executors().callbacks(), host.status().listeners(), host.counters(), hostEntries);
+    }
+
+    public LogApplier(
+            MemberId self,
+            SubmissionQueue submissions,
+            Callbacks callbacks,
+            Listeners listeners,
+            GroupCounters counters,
+            HostEntries hostEntries) {
         this.self = self;
         this.submissions = submissions;
-        this.callbacks = host.executors().callbacks();
-        this.listeners = host.status().listeners();
-        this.counters = host.counters();
+        this.callbacks = callbacks;
+        this.listeners = listeners;
+        this.counters = counters;
 
         this.hostEntries = hostEntries;
         for (Delivery level : Delivery.values()) {
@@ -304,7 +314,7 @@ public final class LogApplier {
                 model.machine().receive(shown);
             }
         } catch (RuntimeException e) {
-            throw model.failure(e);
+            throw level == Delivery.ATOMIC ? model.failure(e, shown.index()) : model.failure(e);
         }
     }
 

@@ -20,6 +20,11 @@ public final class StateMachineLookup {
             return new IllegalStateException("model '" + name + "' threw " + e, e);
         }
 
+        /** The same for an entry of the log. An operator needs its index to export the state before it. */
+        IllegalStateException failure(RuntimeException e, long index) {
+            return new IllegalStateException(failure(e).getMessage() + " (at log index " + index + ")", e);
+        }
+
         Snapshot snapshot() {
             try {
                 return machine.snapshot();

@@ -1,5 +1,6 @@
 package org.consort.host.member;
 
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.host.backup.LiveBackup;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.HostSettings;
 import org.consort.host.context.MemberContext;
@@ -147,6 +149,7 @@ public final class LocalMember {
     private final GroupState state;
     private final PauseMeter pauses;
     private final LinearizableReads reads;
+    private final LiveBackup backups = new LiveBackup();
     private final VoteAnswers votes;
     private final Backpressure backpressure;
     private final OrderingWatchdog orderingWatchdog;
@@ -384,6 +387,11 @@ public final class LocalMember {
     /** Any thread. */
     public CompletableFuture<Outcome<Receipt>> readPoint() {
         return reads.point();
+    }
+
+    /** Any thread. */
+    public CompletableFuture<Receipt> backup(OutputStream out) {
+        return backups.take(context, state, reads, out);
     }
 
     public void changeStack(ProtocolStack wanted, CompletableFuture<Outcome<StackChangeResult>> outcome) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.Member;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
@@ -68,19 +69,24 @@ public final class Membership {
 
     /** Founds the group. */
     public void found() {
-        long line = context.notes().foundingLine(context.environment().timeBasedId());
+        found(context.notes().foundingLine(context.environment().timeBasedId()), 1, 0);
+    }
+
+    /** Founds the group with the state that the models have. It must know neither this index nor this ordinal, nor any later one. */
+    public void found(long line, long index, int ordinal) {
+        Member self = context.introduction();
         View view = new View(
                 line,
                 1,
-                1,
+                index,
                 context.settings().policy(),
                 context.settings().staticMembers(),
-                1,
-                List.of(context.introduction()));
+                ordinal + 1,
+                List.of(new Member(ordinal, self.id(), self.addresses(), self.properties())));
         state.stack().factory().validate(state.stack().settings(), view);
         LOG.info("group={} member={} founds line={}", context.name(), context.self(), Long.toHexString(line));
         applier.lineage().found(view);
-        applier.begin(view, 1);
+        applier.begin(view, index);
         start(view, 1, Arrival.FOUNDED);
     }
 

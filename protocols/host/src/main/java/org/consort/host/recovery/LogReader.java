@@ -49,6 +49,7 @@ final class LogReader {
                         files, SnapshotFile.read(storage.disk(), files.snapshotFile(), GroupSnapshot::readHead)));
             }
             context.notes().onlySetAside(found.isEmpty() && LogFiles.hasSetAside(storage.disk()));
+            context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> then.accept(found));
         } catch (DiskInUseException e) {
             LOG.warn("CONSORT-H407 group={} member={} waits: {}", context.name(), context.self(), e.getMessage());

@@ -24,6 +24,6 @@ public final class CorruptLogException extends IOException {
                 + ". This node does not continue from this log, because it may have acknowledged the lost"
                 + " entries. If other members have intact logs: start them, wait until their group is active,"
                 + " and only then move this directory away; the node joins them and gets their state. If not,"
-                + " replace the whole directory with a backup");
+                + " restore the group from a backup; see docs/backup.md");
     }
 }

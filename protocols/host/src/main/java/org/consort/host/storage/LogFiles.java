@@ -16,6 +16,9 @@ import org.consort.host.runtime.Disk;
  */
 public final class LogFiles {
 
+    /** The backup from which a node without a log founds its group. */
+    public static final String BACKUP = "backup";
+
     /** Prefix of the names of files that are no longer part of a log. */
     public static final String ASIDE = "aside-";
 

@@ -137,6 +137,13 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     public void tick(long nowNanos) {
+        if (context.notes().hasBackup() && context.phase() == Phase.MEMBER && hasBegun()) {
+            context.notes().hasBackup(false);
+            drop(() -> {
+                disk.delete(LogFiles.BACKUP);
+                disk.forceNames();
+            });
+        }
         if (nowNanos >= lookNanos && context.phase() == Phase.MEMBER && isDurable()) {
             lookForQuarantine();
         }

@@ -1,0 +1,295 @@
+package org.consort.launcher;
+
+import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consort.GroupSettings;
+import org.consort.database.Database;
+import org.consort.database.DatabaseSnapshot;
+import org.consort.database.KeyRange;
+import org.consort.database.Row;
+import org.consort.host.backup.BackupFile;
+import org.consort.host.backup.OfflineLog;
+import org.consort.host.backup.OfflineModel;
+import org.consort.host.backup.ReadOnlyDisk;
+import org.consort.host.backup.SavedState;
+import org.consort.host.runtime.Disk;
+import org.consort.host.runtime.JvmDisk;
+import org.consort.host.runtime.PrivateDirectory;
+import org.consort.host.storage.LogFiles;
+import org.consort.host.storage.SnapshotFile;
+import org.consort.launcher.client.CommandLine;
+import org.consort.launcher.client.ContainerProcess;
+import org.consort.launcher.client.EtcFolder;
+
+/** Implements {@code consort backup}, {@code restore} and {@code log}. See {@code docs/backup.md}. */
+public final class BackupCommands {
+    private static final int WRONG = 2;
+    private static final int ROWS_AT_ONCE = 1024;
+    private static final long PROGRESS_SECONDS = 5;
+    private static final String USAGE = """
+            usage: consort backup FILE [--home DIR] [--group GROUP]
+                   consort restore FILE [--home DIR] [--group GROUP] [--to LOG-DIRECTORY]
+                   consort log verify|dump|export PATH [--until INDEX] [--to FILE]
+
+            backup      saves the state of a running group in a new file
+            restore     puts a backup into a stopped node without a log, which then founds the group from it
+            log verify  checks PATH, which is a backup, or the directory data/log-GROUP of a stopped node
+            log dump    lists its entries
+            log export  prints the database's rows as JSON or, with --to, writes a backup. --until omits later entries
+
+            Nothing is ever overwritten. Exit code 0: success, 1: failed, 2: invalid arguments.
+            """;
+
+    private final Path home = Path.of(System.getProperty("consort.default.home", ""));
+    private final AtomicLong readBytes = new AtomicLong();
+    private final AtomicLong writtenBytes = new AtomicLong();
+    private final PrintStream out;
+    private final PrintStream errors;
+
+    BackupCommands(OutputStream out, PrintStream errors) {
+        this.out = new PrintStream(new BufferedOutputStream(out), false, StandardCharsets.UTF_8);
+        this.errors = errors;
+    }
+
+    /** Exits with 0 on success, 1 on failure, and 2 for an invalid command line. */
+    public static void main(String[] given) {
+        BackupCommands commands = new BackupCommands(System.out, System.err);
+        var unused = Executors.newSingleThreadScheduledExecutor(task -> {
+                    Thread thread = new Thread(task, "consort-progress");
+                    thread.setDaemon(true);
+                    return thread;
+                })
+                .scheduleWithFixedDelay(commands::printProgress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+        System.exit(commands.run(given[0], List.of(given).subList(1, given.length)));
+    }
+
+    private void printProgress() {
+        errors.println(
+                "consort: " + (readBytes.get() >> 20) + " MiB read, " + (writtenBytes.get() >> 20) + " MiB written");
+    }
+
+    int run(String verb, List<String> words) {
+        try {
+            switch (words.contains("--help") || words.contains("-h") ? "help" : verb) {
+                case "backup" -> backup(new CommandLine(words, List.of("--group GROUP")));
+                case "restore" -> restore(new CommandLine(words, List.of("--group GROUP", "--to DIR")));
+                case "log" -> log(new CommandLine(words, List.of("--until INDEX", "--to FILE")));
+                default -> out.print(USAGE);
+            }
+            if (out.checkError() || System.out.checkError()) {
+                throw new IOException("the output is incomplete, because it could not be written");
+            }
+            return Main.OK;
+        } catch (IllegalArgumentException e) {
+            errors.println("consort: " + e.getMessage() + "; see 'consort " + verb + " --help'");
+            return WRONG;
+        } catch (NoSuchFileException e) {
+            errors.println("consort: " + e.getFile() + " does not exist");
+        } catch (AccessDeniedException e) {
+            errors.println("consort: permission denied: " + e.getFile());
+        } catch (IOException | IllegalStateException e) {
+            errors.println("consort: " + e.getMessage());
+        } catch (OutOfMemoryError e) {
+            errors.println("consort: out of memory: set a larger heap, as in JDK_JAVA_OPTIONS=-Xmx8g");
+        }
+        return Main.FAILED;
+    }
+
+    private void backup(CommandLine line) throws IOException {
+        Path file = operand(line, 0);
+        String group =
+                line.value("--group").map(name -> " '" + checkGroup(name) + "'").orElse("");
+        SavedState saved = create(file, to -> {
+            if (new Client(new ContainerHome(home, home.toRealPath()).socket(), to)
+                            .shell("consort:backup --binary" + group)
+                    != Main.OK) {
+                throw new IOException("no backup was taken");
+            }
+        });
+        out.println("saved " + describe(saved) + " in " + file);
+    }
+
+    private void restore(CommandLine line) throws IOException {
+        Path file = operand(line, 0);
+        String own = readBackup(file).group();
+        Path log = line.has("--to")
+                ? path(line.value("--to").orElseThrow())
+                : logInHome(checkGroup(line.value("--group").orElse(own)));
+        PrivateDirectory.create(log);
+        // Listing the files locks the directory.
+        try (Disk disk = new JvmDisk(log)) {
+            if (!disk.names().stream().allMatch("lock"::equals)) {
+                throw new IOException(log + " is not empty, so nothing was restored: move the directory away first");
+            }
+            SavedState saved = create(log.resolve(LogFiles.BACKUP), to -> Files.copy(file, to));
+            forceName(log);
+            out.println("restored " + describe(saved) + " to " + log);
+            out.println("This node must be the first seed. Start it, and start the other nodes without their logs.");
+        }
+    }
+
+    private Path logInHome(String group) throws IOException {
+        Map<String, String> framework =
+                new ContainerHome(ContainerHome.fromSystemProperties().base(), home).frameworkSettings();
+        if (ContainerProcess.in(home).isPresent()) {
+            throw new IOException("the node in " + home + " is running, so nothing was restored: stop all nodes first");
+        }
+        EtcFolder etc = new EtcFolder(home);
+        for (String pid : etc.startingWith("org.consort.group")) {
+            if (group.equals(etc.read(pid).get("name"))) {
+                return home.resolve(framework.getOrDefault("consort.data", System.getProperty("consort.data", "data")))
+                        .resolve("log-" + group);
+            }
+        }
+        throw new IOException("group '" + group + "' is not configured in " + home
+                + ": configure it, or choose another one with --group");
+    }
+
+    private void log(CommandLine line) throws IOException {
+        Path path = operand(line, 1);
+        String verb = line.others().get(0);
+        if (!verb.equals("export")
+                && (line.has("--to") || !List.of("verify", "dump").contains(verb))) {
+            throw new IllegalArgumentException("expected verify, dump or export, and --to only with export");
+        }
+        Path lock = path.resolve("lock");
+        try (FileChannel locked = Files.exists(lock) ? FileChannel.open(lock) : null) {
+            if (locked != null && locked.tryLock(0, Long.MAX_VALUE, true) == null) {
+                throw new IOException(path + " is in use: stop its node, or run 'consort backup'");
+            }
+            SavedState all = Files.isDirectory(path)
+                    ? OfflineLog.read(new ReadOnlyDisk(path, readBytes::addAndGet))
+                    : readBackup(path);
+            SavedState saved = line.value("--until")
+                    .map(BackupCommands::index)
+                    .map(all::until)
+                    .orElse(all);
+            if (saved.committedIndex() < saved.lastIndex()) {
+                errors.println(
+                        "consort: this log does not show whether the entries after index " + saved.committedIndex()
+                                + " were committed. They are included, because they may have been acknowledged");
+            }
+            if (verb.equals("verify")) {
+                out.println("no damage found: " + describe(saved));
+            } else if (verb.equals("dump")) {
+                saved.dump(out::println);
+            } else if (line.has("--to")) {
+                Path file = path(line.value("--to").orElseThrow());
+                out.println("saved " + describe(create(file, to -> BackupFile.write(saved, to))) + " in " + file);
+            } else {
+                printRows(OfflineModel.load(saved, Database.class));
+            }
+        }
+    }
+
+    private void printRows(Database database) {
+        try (DatabaseSnapshot snapshot = database.snapshot()) {
+            for (String table : new TreeSet<>(database.tables().keySet())) {
+                List<Row> rows = snapshot.scan(table, KeyRange.all(), ROWS_AT_ONCE);
+                while (!rows.isEmpty()) {
+                    rows.forEach(row -> printRow(table, row));
+                    rows = snapshot.scan(
+                            table,
+                            new KeyRange(rows.get(rows.size() - 1).key().next(), Optional.empty()),
+                            ROWS_AT_ONCE);
+                }
+            }
+        }
+    }
+
+    private void printRow(String table, Row row) {
+        String json = "{\"table\":\"" + table + "\",\"key\":\""
+                + Base64.getEncoder().encodeToString(row.key().bytes()) + "\",\"value\":\""
+                + StandardCharsets.US_ASCII.decode(Base64.getEncoder().encode(row.value())) + "\",\"revision\":"
+                + row.revision() + "}";
+        out.println(json);
+        writtenBytes.addAndGet(json.length());
+    }
+
+    /** Writes a backup that only this user can read. It gets its name when it is on disk and verified. */
+    private SavedState create(Path file, SnapshotFile.Content content) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(file + " already exists: choose another name");
+        }
+        Path draft = Files.createTempFile(folderOf(file).toRealPath(), file.getFileName() + ".", ".part");
+        draft.toFile().deleteOnExit();
+        try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+            content.writeTo(new FilterOutputStream(Channels.newOutputStream(channel)) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    this.out.write(bytes, offset, length);
+                    writtenBytes.addAndGet(length);
+                }
+            });
+            channel.force(true);
+        }
+        SavedState saved = readBackup(draft);
+        Files.move(draft, file);
+        forceName(file);
+        return saved;
+    }
+
+    private static void forceName(Path file) throws IOException {
+        try (Disk folder = new JvmDisk(folderOf(file))) {
+            folder.forceNames();
+        }
+    }
+
+    private SavedState readBackup(Path file) throws IOException {
+        return BackupFile.read(new ReadOnlyDisk(folderOf(file), readBytes::addAndGet), file.toString());
+    }
+
+    private static Path folderOf(Path file) {
+        return Objects.requireNonNullElse(file.getParent(), file);
+    }
+
+    private static String describe(SavedState saved) {
+        return "group '" + saved.group() + "' up to index " + saved.lastIndex();
+    }
+
+    private static String checkGroup(String name) {
+        return GroupSettings.named(name).name();
+    }
+
+    private static long index(String text) {
+        if (!text.matches("\\d{1,18}")) {
+            throw new IllegalArgumentException("--until must be a log index, not '" + text + "'");
+        }
+        return Long.parseLong(text);
+    }
+
+    private static Path operand(CommandLine line, int at) {
+        if (line.others().size() != at + 1) {
+            throw new IllegalArgumentException("wrong number of arguments");
+        }
+        return path(line.others().get(at));
+    }
+
+    /** The script may run this process in the home. */
+    private static Path path(String given) {
+        return Path.of(System.getProperty("consort.directory", ""))
+                .resolve(given)
+                .toAbsolutePath();
+    }
+}

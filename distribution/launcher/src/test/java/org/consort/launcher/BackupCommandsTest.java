@@ -1,0 +1,308 @@
+package org.consort.launcher;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.consort.Delivery;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Node;
+import org.consort.NodeSettings;
+import org.consort.Receipt;
+import org.consort.View;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.LockRequest;
+import org.consort.host.ConsortNode;
+import org.consort.host.modules.HostModules;
+import org.consort.host.runtime.JvmEnvironment;
+import org.consort.spi.Settings;
+import org.consort.spi.model.Entry;
+import org.consort.spi.model.Model;
+import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.model.StateMachine;
+import org.consort.spi.model.StateMachineContext;
+import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.spi.transport.TransportFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes of a durable group in this JVM, with a database and a model that throws on every entry. */
+class BackupCommandsTest {
+    private static final Key KEY = Key.of("k");
+
+    @TempDir
+    private Path folder;
+
+    private final List<Node> nodes = new ArrayList<>();
+    private Group group;
+    private UnaryOperator<GroupSettings> stack =
+            settings -> settings.protocol("quorum").with("quorum.storage", "durable");
+    private Database database;
+    private Path file;
+
+    @BeforeEach
+    void back_up_one_row() throws IOException {
+        found("old");
+        database.create("t").join();
+        put("saved");
+        file = backup("first");
+    }
+
+    @AfterEach
+    void stop_all() {
+        nodes.forEach(Node::close);
+        nodes.clear();
+    }
+
+    @Test
+    void a_restore_is_not_taken_for_a_side_of_a_partition() {
+        put("lost");
+        long lost = put("lost too");
+        stack = settings -> settings.with("policy", "last-survivor");
+        restore(file, "new");
+        assertTrue(put("new") > lost);
+    }
+
+    @Test
+    void revisions_and_tokens_rise_whichever_backup_is_restored() throws IOException {
+        long token = lock();
+        long revision = put("later");
+        Path second = backup("second");
+        List<String> values = new ArrayList<>();
+        for (Path each : List.of(file, second, file)) {
+            restore(each, "new" + values.size());
+            values.add(value(database));
+            assertTrue(put("first") > revision);
+            long next = lock();
+            assertTrue(next > token);
+            token = next;
+            revision = put("lost");
+        }
+        assertEquals(List.of("saved", "later", "saved"), values);
+    }
+
+    @Test
+    void a_restored_group_admits_nodes_and_restarts_from_its_own_log() {
+        restore(file, "new");
+        Group other = start("other", address());
+        other.joined().join();
+        assertEquals("saved", value(other.get(Database.class)));
+        other.leave().join();
+        put("newer");
+
+        found("new");
+        assertEquals("newer", value(database));
+    }
+
+    @Test
+    void a_node_with_a_backup_does_not_join_a_running_group() {
+        run(0, "restore", file, "--to", log("new"));
+        Group other = start("new", address());
+
+        assertThrows(CompletionException.class, other.joined()::join);
+        assertSays("already running", other.stateDetail());
+    }
+
+    @Test
+    void damage_is_refused_and_nothing_is_overwritten() throws IOException {
+        stop_all();
+        byte[] good = Files.readAllBytes(file);
+        byte[] flipped = good.clone();
+        flipped[good.length / 2] ^= 1;
+        for (byte[] bad : List.of(flipped, Arrays.copyOf(good, good.length - 32), new byte[0])) {
+            assertSays("damaged", run(1, "restore", Files.write(folder.resolve("bad"), bad), "--to", log("new")));
+            assertFalse(Files.exists(log("new")));
+        }
+        assertSays("not empty", run(1, "restore", file, "--to", log("old")));
+        assertSays("already exists", run(1, "log", "export", log("old"), "--to", file));
+        assertArrayEquals(good, Files.readAllBytes(file));
+
+        run(0, "log", "verify", log("old"));
+        try (Stream<Path> files = Files.list(log("old"))) {
+            Files.write(
+                    files.filter(each -> each.toString().endsWith(".snapshot"))
+                            .findFirst()
+                            .orElseThrow(),
+                    good);
+        }
+        assertSays("damaged", run(1, "log", "verify", log("old")));
+    }
+
+    @Test
+    void an_export_leads_past_an_entry_that_a_model_cannot_apply() {
+        String large = "x".repeat(600_000);
+        long last = put(large) - database.tokenBase();
+        group.get(Runnable.class).run();
+        group.leave().join();
+        assertSays("at log index " + (last + 1), group.stateDetail());
+        stop_all();
+
+        assertSays((last + 1) + " message to=faulty from=old", run(0, "log", "dump", log("old")));
+        assertSays("eHh4".repeat(200_000), run(0, "log", "export", log("old")));
+        assertSays("c2F2ZWQ=", run(0, "log", "export", log("old"), "--until", last - 1));
+        run(0, "log", "export", log("old"), "--until", last, "--to", folder.resolve("export"));
+        restore(folder.resolve("export"), "new");
+        assertEquals(large, value(database));
+    }
+
+    @Test
+    void a_stalled_backup_blocks_no_writes_and_its_failure_is_reported() throws IOException {
+        CompletableFuture<String> failure = new CompletableFuture<>();
+        CompletableFuture<Receipt> stalled = group.backup(new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                throw new IOException(failure.join());
+            }
+        });
+        put("meanwhile");
+        assertSays(
+                "in progress",
+                assertThrows(CompletionException.class, () -> backup("busy")).toString());
+        failure.complete("no space");
+        assertSays(
+                "no space",
+                assertThrows(CompletionException.class, stalled::join).toString());
+        run(0, "log", "verify", backup("next"));
+    }
+
+    private void restore(Path from, String node) {
+        run(0, "restore", from, "--to", log(node));
+        found(node);
+    }
+
+    private void found(String node) {
+        stop_all();
+        group = start(node);
+        group.joined().join();
+        database = group.get(Database.class);
+    }
+
+    private Group start(String name, String... seeds) {
+        Node node = ConsortNode.open(
+                NodeSettings.named(name).with("tcp", "port", "0").with("tcp", "bind", "127.0.0.1"),
+                new HostModules(load(TransportFactory.class), load(ProtocolFactory.class), load(ModelFactory.class)),
+                new JvmEnvironment(name, folder.resolve(name), true));
+        nodes.add(node);
+        return node.join(stack.apply(GroupSettings.named("g").seeds(seeds)), new Faulty());
+    }
+
+    private static <T> List<T> load(Class<T> type) {
+        return ServiceLoader.load(type).stream()
+                .map(ServiceLoader.Provider::get)
+                .toList();
+    }
+
+    private String address() {
+        return group.view().oldest().addresses().values().iterator().next();
+    }
+
+    private Path log(String node) {
+        return folder.resolve(node).resolve("log-g");
+    }
+
+    private long put(String value) {
+        return database.put("t", KEY, value.getBytes(StandardCharsets.UTF_8)).join();
+    }
+
+    private static String value(Database of) {
+        return of.read("t", KEY).join().orElseThrow().text();
+    }
+
+    private long lock() {
+        return database.lock(LockRequest.exclusive("t", Key.of("lock")))
+                .join()
+                .token()
+                .index();
+    }
+
+    private Path backup(String name) throws IOException {
+        try (OutputStream out = Files.newOutputStream(folder.resolve(name))) {
+            group.backup(out).join();
+        }
+        return folder.resolve(name);
+    }
+
+    private static String run(int code, String verb, Object... words) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        int actual = new BackupCommands(out, new PrintStream(out, true, StandardCharsets.UTF_8))
+                .run(verb, Stream.of(words).map(String::valueOf).toList());
+        String said = out.toString(StandardCharsets.UTF_8);
+        assertEquals(code, actual, said);
+        return said;
+    }
+
+    private static void assertSays(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    private static final class Faulty implements ModelFactory, Model, StateMachine {
+        private volatile Runnable submit = () -> {};
+
+        @Override
+        public String name() {
+            return "faulty";
+        }
+
+        @Override
+        public Class<?> type() {
+            return Runnable.class;
+        }
+
+        @Override
+        public Model create(Settings settings, Group group) {
+            return this;
+        }
+
+        @Override
+        public Object api() {
+            return (Runnable) () -> submit.run();
+        }
+
+        @Override
+        public StateMachine machine(StateMachineContext context) {
+            submit = () ->
+                    context.submit(ByteBuffer.allocate(1), Delivery.ATOMIC).join();
+            return this;
+        }
+
+        @Override
+        public ByteBuffer apply(Entry entry) {
+            throw new IllegalStateException("a bug");
+        }
+
+        @Override
+        public void viewChanged(View view) {}
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+}

@@ -1,0 +1,138 @@
+package org.consort.host.backup;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.consort.Member;
+import org.consort.View;
+import org.consort.host.log.GroupSnapshot;
+import org.consort.host.storage.SnapshotFile;
+import org.consort.host.wire.Entries;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.UndeliveredTail;
+
+/**
+ * A group's state in a backup or a log: a snapshot, and the entries after it. It has none of the protocol's records. The entries stay
+ * unapplied, so making a backup from a log needs no model.
+ *
+ * @param group the group's name
+ * @param snapshot in the format of {@link GroupSnapshot}; its checksum has been verified
+ * @param head of the snapshot
+ * @param tail atomic blocks and views
+ * @param committedIndex later entries may or may not have been committed
+ */
+public record SavedState(
+        String group, Source snapshot, GroupSnapshot.Head head, List<UndeliveredTail.Entry> tail, long committedIndex) {
+
+    /** Bytes that can be read several times. */
+    public interface Source {
+        /** Reads them from the beginning. */
+        void read(SnapshotFile.Use<?> use) throws IOException;
+    }
+
+    /** The index of the last entry. */
+    public long lastIndex() {
+        return head.lastIndex() + tail.stream().mapToLong(SavedState::count).sum();
+    }
+
+    private static int count(UndeliveredTail.Entry entry) {
+        return entry instanceof UndeliveredTail.Ordered ordered
+                ? ordered.block().entries()
+                : 1;
+    }
+
+    /**
+     * The state after the entry with this index.
+     *
+     * @throws IllegalArgumentException if that is before the snapshot, or after the last entry
+     */
+    public SavedState until(long index) {
+        if (index < head.lastIndex() || index > lastIndex()) {
+            throw new IllegalArgumentException(
+                    "index " + index + " is not available: choose one from " + head.lastIndex() + " to " + lastIndex());
+        }
+        List<UndeliveredTail.Entry> kept = new ArrayList<>();
+        long left = index - head.lastIndex();
+        for (UndeliveredTail.Entry entry : tail) {
+            if (count(entry) <= left) {
+                kept.add(entry);
+            } else if (left > 0 && entry instanceof UndeliveredTail.Ordered ordered) {
+                kept.add(new UndeliveredTail.Ordered(prefix(ordered.block(), (int) left)));
+            }
+            left -= count(entry);
+        }
+        return new SavedState(group, snapshot, head, kept, committedIndex);
+    }
+
+    private static Block prefix(Block block, int entries) {
+        int length = 0;
+        for (int i = 0; i < entries; i++) {
+            length += Entries.HEADER + Entries.length(block.slab().bytes(), block.offset() + length);
+        }
+        return new Block(block.origin(), block.level(), entries, block.slab(), block.offset(), length);
+    }
+
+    /** Hands out the tail in order: each block with its first index, and each view. */
+    void replay(BiConsumer<Block, Long> blocks, Consumer<View> views) {
+        long index = head.lastIndex() + 1;
+        for (UndeliveredTail.Entry entry : tail) {
+            if (entry instanceof UndeliveredTail.Ordered ordered) {
+                blocks.accept(ordered.block(), index);
+            } else if (entry instanceof UndeliveredTail.Entered entered) {
+                views.accept(entered.view());
+            }
+            index += count(entry);
+        }
+    }
+
+    /** Describes each model of the snapshot and each later entry in a line that begins with its index. */
+    public void dump(Consumer<String> lines) throws IOException {
+        Map<Integer, String> targets =
+                new HashMap<>(Map.of(Entries.MESSAGE_TARGET, "listeners", Entries.ONCE_TARGET, "listeners"));
+        snapshot.read(in -> GroupSnapshot.read(in, (model, part) -> {
+            targets.put(Entries.hash(model), model);
+            lines.accept(head.lastIndex() + " snapshot of=" + model + " bytes="
+                    + part.transferTo(OutputStream.nullOutputStream()));
+        }));
+        Map<Integer, String> senders = new HashMap<>();
+        head.view().members().forEach(member -> senders.put(member.ordinal(), member.name()));
+        replay(
+                (block, first) -> {
+                    ByteBuffer bytes = block.slab().bytes();
+                    String fault = Entries.fault(bytes, block.offset(), block.length(), block.entries());
+                    if (!fault.isEmpty()) {
+                        lines.accept(first + " invalid block, which all members ignore: " + fault);
+                        return;
+                    }
+                    for (int i = 0, at = block.offset(); i < block.entries(); i++) {
+                        int length = Entries.length(bytes, at);
+                        lines.accept((first + i) + " " + kind(bytes, at, targets) + " from="
+                                + senders.get(block.origin()) + " bytes=" + length);
+                        at += Entries.HEADER + length;
+                    }
+                },
+                view -> {
+                    view.members().forEach(member -> senders.put(member.ordinal(), member.name()));
+                    lines.accept(view.index() + " view members="
+                            + view.members().stream().map(Member::name).toList());
+                });
+    }
+
+    private static String kind(ByteBuffer bytes, int at, Map<Integer, String> targets) {
+        String to = " to=" + targets.getOrDefault(Entries.target(bytes, at), "unknown");
+        return switch (Entries.kind(bytes, at)) {
+            case Entries.MESSAGE -> "message" + to;
+            case Entries.FRAGMENT -> "fragment" + to;
+            case Entries.TALLY -> "tally";
+            case Entries.STACK -> "stack";
+            case Entries.BARRIER -> "barrier";
+            default -> "kind-" + Entries.kind(bytes, at);
+        };
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Takes backups, founds a group from one, and reads logs without a running node.
+ *
+ * <p>Read {@link org.consort.host.backup.SavedState} first. See {@code docs/backup.md}.
+ */
+@NullMarked
+package org.consort.host.backup;
+
+import org.jspecify.annotations.NullMarked;
