@@ -113,6 +113,41 @@ paths:
                   epoch: { type: integer, description: "The new epoch" }
                   lastIndex: { type: integer, description: "The index of the last entry of the previous epoch" }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/voters:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: getVoters
+      summary: List the voters and learners
+      responses:
+        "200":
+          description: What this node knows of them
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Voters" }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      operationId: changeVoters
+      summary: Change the voters of a durable group
+      description: All changes take effect in one step. This always requires a token.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                add: { type: array, items: { type: string }, description: "Names of members" }
+                remove: { type: array, items: { type: string }, description: "Names of voters" }
+                replace: { type: array, items: { type: string }, maxItems: 2, description: "The old voter and, unless it has the same name, the new one" }
+      responses:
+        "200":
+          description: The change is committed
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Voters" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/messages:
     parameters:
       - $ref: "#/components/parameters/group"
@@ -1382,6 +1417,23 @@ components:
         transport: { type: string }
         security: { type: string }
         settings: { $ref: "#/components/schemas/Texts" }
+    Voters:
+      type: object
+      required: [nodes, failureTolerance]
+      additionalProperties: false
+      properties:
+        failureTolerance: { type: integer, description: "How many more machines may fail before the group blocks" }
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [name, role, state]
+            additionalProperties: false
+            properties:
+              name: { type: string }
+              role: { enum: [voter, learner] }
+              state: { enum: [leader, follower, missing, unknown], description: "unknown unless this node is active" }
+              disk: { $ref: "#/components/schemas/Hex" }
     StackProposal:
       type: object
       required: [protocol]

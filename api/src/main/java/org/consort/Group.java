@@ -4,7 +4,10 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -38,6 +41,81 @@ public interface Group extends Messenger {
         LEFT
     }
 
+    /**
+     * Something that an operator has to know.
+     *
+     * @param message what happened, and what to do. Its wording may change, so programs should use the kind
+     */
+    record Condition(Kind kind, String message) {
+
+        /** The kinds, from the most urgent one. */
+        public enum Kind {
+            /** This node is not {@link State#ACTIVE}. */
+            UNAVAILABLE,
+            /** This node can't write its log. */
+            DISK_FAILING,
+            /** A model distrusts this node's state, but no other member has one. */
+            STATE_DISTRUSTED,
+            /** This node has a copy of committed entries that the group lacks. */
+            LOG_QUARANTINED,
+            /** Another group with this name is running. */
+            OTHER_GROUP,
+            /** This node can't send its state to joiners. */
+            TRANSFER_FAILING,
+            /** Slow callbacks hold the group back. */
+            SLOW_CALLBACKS,
+            /** This node is configured with another policy than the group has. */
+            POLICY_DIFFERS,
+            /** A voter is not in the view. */
+            VOTER_MISSING
+        }
+    }
+
+    /**
+     * What a node knows of its group. It may be out of date, so use it for monitoring, and not to decide who may act.
+     *
+     * @param view the last one that was installed here
+     * @param leader the member that decides the order; empty during an election, and unless this node is {@link State#ACTIVE}
+     * @param voters those of a durable group, running or not. Empty for a group in memory, and until this node knows them
+     * @param conditions the most urgent one first; empty if all is well
+     * @param hasLastCopy whether the group's state is in memory, and no other node in reach has it
+     * @param suspicionTimeout this node's {@code suspicion.timeout.ms}
+     * @param threadSilence how long ago the group's thread last did its periodic work
+     */
+    record Status(
+            State state,
+            Optional<View> view,
+            Optional<MemberId> leader,
+            List<VoterId> voters,
+            List<Condition> conditions,
+            boolean hasLastCopy,
+            Duration suspicionTimeout,
+            Duration threadSilence) {
+
+        /** Copies the lists. */
+        public Status {
+            voters = List.copyOf(voters);
+            conditions = List.copyOf(conditions);
+        }
+
+        /** Whether there is a condition of this kind. */
+        public boolean has(Condition.Kind kind) {
+            return conditions.stream().anyMatch(condition -> condition.kind() == kind);
+        }
+
+        /** Whether this node is active, and has nothing to report. */
+        public boolean isHealthy() {
+            return state == State.ACTIVE && conditions.isEmpty();
+        }
+
+        /** How many more machines may fail at once, whichever they are, before the group blocks. 0 unless this node is active. */
+        public int failureTolerance() {
+            return state != State.ACTIVE
+                    ? 0
+                    : view.map(last -> last.failureTolerance(voters)).orElse(0);
+        }
+    }
+
     /** The group's name. */
     String name();
 
@@ -46,6 +124,9 @@ public interface Group extends Messenger {
 
     /** The state of this node in the group. */
     State state();
+
+    /** The state of this node with its leader, voters and conditions. Programs should use this, and not parse {@link #stateDetail} or {@link #statistics}. */
+    Status status();
 
     /** Why this node is in its state, as a message for operators: what happened, why, and what to do. Empty if there is nothing to report. */
     String stateDetail();
@@ -192,6 +273,18 @@ public interface Group extends Messenger {
      * @return completes if the group continues; fails as {@link #changeStack(ProtocolStack)} does
      */
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack, Force force);
+
+    /**
+     * Changes the voters of a durable group in one step. Stops and failures never change them. A member without a vote is a <em>learner</em>: it has
+     * the whole state and serves requests, but no write waits for its disk. To give a voter's vote to its new disk, name it in both sets.
+     *
+     * @param remove names of voters, running or not. One that runs becomes a learner
+     * @param add names of members
+     * @return the voters, once the change is committed. Fails with {@link NotExecutedException} if the group is not durable, a name is unknown,
+     *     this node is no {@linkplain #isOperator operator}, or no majority of the old or the new voters is reachable. Fails with
+     *     {@link OutcomeUnknownException} if the change is not committed within five suspicion timeouts, or another change comes first
+     */
+    CompletableFuture<List<VoterId>> changeVoters(Set<String> remove, Set<String> add);
 
     /** The group's counters, gauges and settings, sorted by name. */
     Map<String, String> statistics();

@@ -116,6 +116,26 @@ public record View(
         return siblingLine(line + (1L << FORCES_SHIFT), drawn);
     }
 
+    /**
+     * How many of these members may fail at once without a report of their deaths, so that the others still continue.
+     *
+     * @param voters those of a durable group; empty if the policy decides
+     */
+    public int failureTolerance(List<VoterId> voters) {
+        long spare;
+        if (!voters.isEmpty()) {
+            spare = voters.stream()
+                            .filter(voter -> voter.memberOf(this).isPresent())
+                            .count()
+                    - voters.size() / 2;
+        } else if (policy == Policy.STATIC) {
+            spare = quorumOf.stream().filter(name -> member(name).isPresent()).count() - quorumOf.size() / 2;
+        } else {
+            spare = policy == Policy.MAJORITY ? size() - size() / 2 : size();
+        }
+        return (int) Math.max(0, spare - 1);
+    }
+
     /** How many members the view has. */
     public int size() {
         return members.size();

@@ -63,8 +63,8 @@ final class Session {
     private Session(Group group) {
         this.group = group;
         this.database = group.get(Database.class);
-        long suspicionMillis = Long.parseLong(requireNonNull(group.statistics().get("suspicion.timeout.ms")));
-        this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(suspicionMillis) / 4 * 3;
+
+        this.leaseNanos = group.status().suspicionTimeout().toNanos() / 4 * 3;
         this.confirmedNanos = new AtomicLong(System.nanoTime() - leaseNanos);
     }
 

@@ -15,8 +15,9 @@ import org.consort.View;
  * @param pending this member's blocks that an earlier epoch did not deliver, oldest first. The protocol retains what it needs during the
  *     call, and orders these blocks before anything that is submitted later. Best-effort blocks among them have already been delivered here
  * @param joins true if this member joins an epoch that others have begun; false if all members of the view begin it together
+ * @param voters as they were last {@linkplain ProtocolContext#voters reported} in the previous epoch
  */
-public record EpochStart(long epoch, View view, long nextIndex, List<Block> pending, boolean joins) {
+public record EpochStart(long epoch, View view, long nextIndex, List<Block> pending, boolean joins, VoterSet voters) {
 
     /** Copies the list. */
     public EpochStart {
@@ -26,6 +27,6 @@ public record EpochStart(long epoch, View view, long nextIndex, List<Block> pend
 
     /** Creates a start state, and derives {@code joins} from the view and the next index. */
     public EpochStart(long epoch, View view, long nextIndex, List<Block> pending) {
-        this(epoch, view, nextIndex, pending, view.number() > 1 && nextIndex == view.index() + 1);
+        this(epoch, view, nextIndex, pending, view.number() > 1 && nextIndex == view.index() + 1, VoterSet.NONE);
     }
 }

@@ -99,6 +99,18 @@ public final class GatedContext implements ProtocolContext {
         }
     }
 
+    @Override
+    public void voters(VoterSet voters) {
+        if (!shut) {
+            context.voters(voters);
+        }
+    }
+
+    @Override
+    public void overwrites(boolean areCommitted) {
+        context.overwrites(areCommitted);
+    }
+
     /** Forwards the event unless this context is shut. In either case, this member is then out of the group. */
     @Override
     public void excluded(String reason) {

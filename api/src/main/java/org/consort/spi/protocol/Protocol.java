@@ -3,8 +3,11 @@ package org.consort.spi.protocol;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.View;
+import org.consort.VoterId;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 
@@ -88,6 +91,12 @@ public interface Protocol {
     void leave(long nowNanos);
 
     /**
+     * Asks for other voters. The host repeats the call at all members until {@link ProtocolContext#voters} reports the change, or its time is
+     * over. A protocol ignores the call unless the voters are the expected ones, the new ones have caught up, and a majority of both sets is reachable.
+     */
+    default void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {}
+
+    /**
      * Adds this member's answer to a vote, if the protocol can collect answers. Every member of the view is expected to answer.
      * {@link ProtocolContext#collected} reports the collected answers at one member. A change of the view may lose a collection; the caller then asks again.
      *
@@ -144,8 +153,8 @@ public interface Protocol {
 
     /**
      * Recovers an epoch after so many members have crashed that the group could not continue. This is the first call after the records.
-     * This process represents the member whose records it has, and the other processes do so for the members with the same <em>names</em>.
-     * Calls in both directions use the processes' current identities; within the protocol, members have the identities that are in the log.
+     * A process acts as the {@link VoterId voter} whose disk it has, whether or not a member of that name is in the view. The protocol was
+     * created for an identity with the node's name, and with the disk in place of the incarnation. The host finds a frame's receiver by name.
      *
      * <p>The protocol accepts no submissions. Together with the other members that have returned, it finds out which entries may have been
      * acknowledged, and delivers them. It then ends the epoch with a view of those members under their current identities:
@@ -163,6 +172,11 @@ public interface Protocol {
      * nothing.
      */
     default void deliverCommitted() {}
+
+    /** Called only after {@link #resume}. Empty if this protocol catches up its voters without the host. */
+    default Optional<RecoveredLog> recoveredLog() {
+        return Optional.empty();
+    }
 
     /** Reports that the process of a member, possibly this one, has restarted with this identity. Called only after {@link #resume}. */
     default void returned(Member is) {}
@@ -197,6 +211,11 @@ public interface Protocol {
 
     /** Releases all slabs. This is the last call. */
     void close();
+
+    /** The member of the current view that decides the order; empty while there is none. A protocol without a leader names the oldest member. */
+    default Optional<MemberId> leader(View view) {
+        return Optional.of(view.oldest().id());
+    }
 
     /**
      * Information for operators, such as roles, windows and watermarks. The names are sorted and begin with the protocol's type. Monitoring

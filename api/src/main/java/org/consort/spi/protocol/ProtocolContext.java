@@ -47,6 +47,9 @@ public interface ProtocolContext {
     /** Installs a view that this member is in; {@code view.index()} is the next index of the log. */
     void install(View view);
 
+    /** Reports the fixed voters of a durable group: when this member first knows them, and then at the place of each change in the log. */
+    default void voters(VoterSet voters) {}
+
     /** Reports that this member is no longer in the group: it has left, or was declared dead. The protocol does nothing more. */
     void excluded(String why);
 
@@ -128,6 +131,14 @@ public interface ProtocolContext {
     default long sync() {
         throw new IllegalStateException("this protocol stores no records");
     }
+
+    /**
+     * Reports that a {@linkplain Protocol#resume resumed} protocol is about to overwrite blocks in its records. The host first copies the log: if
+     * another voter's disk has lost data, this may be the last copy of acknowledged entries.
+     *
+     * @param areCommitted whether the records show that one of them was committed
+     */
+    default void overwrites(boolean areCommitted) {}
 
     /**
      * Ends the recovery of a {@linkplain Protocol#resume resumed} protocol: everything that was ever acknowledged is delivered. The view is the last

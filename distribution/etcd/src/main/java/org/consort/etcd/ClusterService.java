@@ -4,14 +4,18 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.consort.Group;
 import org.consort.Member;
+import org.consort.MemberId;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
@@ -27,7 +31,7 @@ import org.consort.etcd.proto.RevisionRequest;
 import org.consort.etcd.proto.StatusResponse;
 import org.jspecify.annotations.Nullable;
 
-/** The services {@code Cluster} and {@code Maintenance}. The cluster is the group's view. */
+/** The services {@code Cluster} and {@code Maintenance}. The cluster is the group's view, and its missing voters. */
 final class ClusterService {
 
     /** Clients select features by this version of etcd. From this one on, they trust progress notifications. */
@@ -79,23 +83,30 @@ final class ClusterService {
         return current.thenApply(done -> {
             MemberListResponse.Builder response =
                     MemberListResponse.newBuilder().setHeader(store.header());
-            for (Member member : store.view().members()) {
-                ClusterMember.Builder each = response.addMembersBuilder()
-                        .setID(Store.memberId(member.name()))
-                        .setName(member.name());
-                // The name of a transport may end with a security level, which is not valid in a URL.
-                member.addresses()
-                        .forEach((transport, address) ->
-                                each.addPeerURLs(transport.replaceFirst("\\+.*", "") + "://" + address));
-                urlOf(member.name()).ifPresent(each::addClientURLs);
-            }
+            View view = store.view();
+            List<String> voters =
+                    store.group().status().voters().stream().map(VoterId::name).toList();
+            Stream.concat(view.members().stream().map(Member::name), voters.stream())
+                    .distinct()
+                    .forEach(name -> {
+                        ClusterMember.Builder each = response.addMembersBuilder()
+                                .setID(Store.memberId(name))
+                                .setName(name)
+                                .setIsLearner(!voters.isEmpty() && !voters.contains(name));
+                        // The name of a transport may end with a security level, which is not valid in a URL.
+                        view.member(name)
+                                .map(Member::addresses)
+                                .orElse(Map.of())
+                                .forEach((transport, address) ->
+                                        each.addPeerURLs(transport.replaceFirst("\\+.*", "") + "://" + address));
+                        urlOf(name).ifPresent(each::addClientURLs);
+                    });
             return response.build();
         });
     }
 
-    /** The statistics may have to wait for the group's thread. */
     CompletableFuture<StatusResponse> status() {
-        return CompletableFuture.supplyAsync(store.group()::statistics, readers).thenApply(statistics -> {
+        return completedFuture(store.group().status()).thenApply(status -> {
             ResponseHeader header = store.header();
             long bytes = Optional.ofNullable(store.database().tables().get(store.table()))
                     .map(TableInfo::bytes)
@@ -108,22 +119,14 @@ final class ClusterService {
                     .setRaftTerm(header.getRaftTerm())
                     .setRaftIndex(header.getRevision())
                     .setRaftAppliedIndex(header.getRevision());
-            leader(statistics)
+            status.leader()
+                    .filter(leader -> !store.awaitsFirstMajority())
+                    .map(MemberId::name)
                     .ifPresentOrElse(
                             name -> response.setLeader(Store.memberId(name)),
                             () -> response.addErrors(EtcdError.NO_LEADER.text()));
             return response.build();
         });
-    }
-
-    /** A protocol without a leader has its oldest member in that place. */
-    private Optional<String> leader(Map<String, String> statistics) {
-        String leader = statistics.get("quorum.leader");
-        return store.view().members().stream()
-                .filter(member -> leader == null || member.id().toString().equals(leader))
-                .filter(member -> store.group().state() == Group.State.ACTIVE && !store.awaitsFirstMajority())
-                .map(Member::name)
-                .findFirst();
     }
 
     /** There is never an alarm to list or to clear. A full table accepts writes again as soon as it has room. */

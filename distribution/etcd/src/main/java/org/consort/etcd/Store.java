@@ -13,10 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.RejectedException;
 import org.consort.View;
@@ -47,8 +45,6 @@ final class Store {
     static final String MEMBERS = "etcd.members";
 
     private static final long JOINED_AGAIN_MILLIS = 250;
-    private static final int VOTE_CHECKS = 50;
-    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private final Group group;
     private final CompletableFuture<?> stackChosen;
@@ -119,15 +115,11 @@ final class Store {
     }
 
     /**
-     * Whether the store is new, and most of the static members are missing. They may have the real store: a node that has lost its disk, and finds
-     * nobody, founds an empty group.
+     * Whether the store is new, and most of the static members are missing. They may have the real store: a node that was
+     * told to found a group does so without them.
      */
     boolean awaitsFirstMajority() {
-        return isNewWithoutMajority(name -> true);
-    }
 
-    /** Whether the store is new, and at most half of the static members are in the view and count. */
-    private boolean isNewWithoutMajority(Predicate<String> counts) {
         Group.State state = group.state();
         if (state == Group.State.JOINING || state == Group.State.LEFT) {
             return false;
@@ -135,16 +127,10 @@ final class Store {
         View view = view();
         return view.policy() == View.Policy.STATIC
                 && view.quorumOf().stream()
-                                .filter(name -> view.member(name).isPresent() && counts.test(name))
+                                .filter(name -> view.member(name).isPresent())
                                 .count()
                         <= view.quorumOf().size() / 2
                 && !database.tables().containsKey(MEMBERS);
-    }
-
-    /** The quorum protocol lists its voters as {@code a#1,b#1|a#1}. With other protocols, every member counts. */
-    private boolean votes(String name) {
-        String voters = group.statistics().get("quorum.voters");
-        return voters == null || Stream.of(voters.split("[,|]", -1)).anyMatch(voter -> voter.startsWith(name + "#"));
     }
 
     /** Runs a task now, or when this node has joined, unless the call ends first. Event loop. */
@@ -361,18 +347,18 @@ final class Store {
 
     /** Makes a request. If a table is missing, it creates the tables, and makes the request again. */
     <T> CompletableFuture<T> withTables(Supplier<CompletableFuture<T>> request) {
+        if (awaitsFirstMajority()) {
+            return failedFuture(EtcdError.NO_LEADER.exception());
+        }
         return (isStackChosen() ? request.get() : stackChosen.thenCompose(chosen -> request.get()))
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.NO_SUCH_TABLE)
-                        ? createTables(VOTE_CHECKS).thenCompose(created -> request.get())
+                        ? createTables().thenCompose(created -> request.get())
                         : failedFuture(failure));
     }
 
-    /** A new member gets its vote after its view. Until then, the founder would acknowledge writes that only it has. */
-    private CompletableFuture<Void> createTables(int checksLeft) {
-        EtcdError.NO_LEADER.throwIf(awaitsFirstMajority() || checksLeft == 0);
-        return isNewWithoutMajority(this::votes)
-                ? completedFuture(checksLeft - 1).thenComposeAsync(this::createTables, AFTER_A_PAUSE)
-                : CompletableFuture.allOf(create(table), create(AUTH), create(MEMBERS));
+    private CompletableFuture<Void> createTables() {
+        EtcdError.NO_LEADER.throwIf(awaitsFirstMajority());
+        return CompletableFuture.allOf(create(table), create(AUTH), create(MEMBERS));
     }
 
     private CompletableFuture<Long> create(String name) {

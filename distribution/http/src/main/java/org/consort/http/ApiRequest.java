@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
+import org.consort.VoterId;
 import org.consort.feature.FeatureReader;
 import org.consort.spi.Role;
 
@@ -160,6 +162,12 @@ final class ApiRequest {
             wantToken("a stack in memory deletes the group's log");
         }
         return group().changeStack(stack);
+    }
+
+    /** Changes the group's voters, if the client may. */
+    CompletableFuture<List<VoterId>> changeVoters(List<String> remove, List<String> add) {
+        wantToken("the voters decide on how many disks a write is stored");
+        return group().changeVoters(Set.copyOf(remove), Set.copyOf(add));
     }
 
     private static boolean isDurable(ProtocolStack stack) {

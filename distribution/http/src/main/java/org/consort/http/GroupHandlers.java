@@ -1,6 +1,7 @@
 package org.consort.http;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.spi.Role;
 
-/** Groups, their stacks, and messages to them. */
+/** Groups, their stacks and voters, and messages to them. */
 final class GroupHandlers {
 
     private GroupHandlers() {}
@@ -33,6 +34,10 @@ final class GroupHandlers {
                         .load(Route.Load.LOCAL),
                 Route.of("PUT", "/v1/groups/{group}/stack", GroupHandlers::changeStack)
                         .fields("protocol", "transport", "security", "settings")
+                        .load(Route.Load.OPERATOR),
+                Route.get("/v1/groups/{group}/voters", GroupHandlers::voters).load(Route.Load.LOCAL),
+                Route.of("POST", "/v1/groups/{group}/voters", GroupHandlers::changeVoters)
+                        .fields("remove", "add", "replace")
                         .load(Route.Load.OPERATOR),
                 Route.of("POST", "/v1/groups/{group}/messages", GroupHandlers::submit)
                         .query("id")
@@ -107,11 +112,38 @@ final class GroupHandlers {
             facts.put("lastIndex", changed.value().lastIndex());
             return ApiResponse.of(facts);
         }
+        throw problem(outcome);
+    }
+
+    private static ApiResponse voters(ApiRequest request) {
+        return ApiResponse.of(GroupJson.voters(request.group().status()));
+    }
+
+    private static ApiResponse changeVoters(ApiRequest request) throws InterruptedException {
+        JsonFields fields = request.fields();
+        List<String> remove = new ArrayList<>(fields.list("remove"));
+        List<String> add = new ArrayList<>(fields.list("add"));
+        List<String> replace = fields.list("replace");
+        if (replace.size() > 2) {
+            throw fields.wrong("replace", "must name the old voter and, unless it has the same name, the new one");
+        } else if (!replace.isEmpty()) {
+            remove.add(replace.get(0));
+            add.add(replace.get(replace.size() - 1));
+        }
+        Outcome<?> outcome =
+                request.await(Outcome.of(request.changeVoters(remove, add))).orElseThrow(() -> Refusals.late(request));
+        if (outcome instanceof Outcome.Done) {
+            return voters(request);
+        }
+        throw problem(outcome);
+    }
+
+    private static Problem problem(Outcome<?> outcome) {
         if (outcome instanceof Outcome.NotExecuted<?> refused) {
-            throw new Problem(Problem.CONFLICT, "rejected", "nothing was changed: " + refused.detail())
+            return new Problem(Problem.CONFLICT, "rejected", "nothing was changed: " + refused.detail())
                     .with("outcome", "rejected")
                     .with("reason", Outcome.Reason.REFUSED);
         }
-        throw Refusals.unknown(((Outcome.Unknown<?>) outcome).detail());
+        return Refusals.unknown(((Outcome.Unknown<?>) outcome).detail());
     }
 }

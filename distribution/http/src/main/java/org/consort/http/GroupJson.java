@@ -3,16 +3,20 @@ package org.consort.http;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.View;
+import org.consort.VoterId;
 
 /** The state of groups as JSON. Numbers that serve as names (lines, incarnations) are strings of hexadecimal digits. */
 final class GroupJson {
@@ -33,12 +37,7 @@ final class GroupJson {
     }
 
     static Optional<View> viewOf(Group group) {
-        try {
-            return Optional.of(group.view());
-        } catch (IllegalStateException e) {
-            // No view is installed yet, which the API reports only by this exception.
-            return Optional.empty();
-        }
+        return group.status().view();
     }
 
     static Map<String, Object> view(View view) {
@@ -60,6 +59,38 @@ final class GroupJson {
         facts.put("addresses", member.addresses());
         facts.put("properties", member.properties());
         return facts;
+    }
+
+    /** The voters, followed by the other members. In memory, every member votes. */
+    static Map<String, Object> voters(Group.Status status) {
+        List<VoterId> members = status.view().stream()
+                .flatMap(view -> view.members().stream())
+                .map(VoterId::of)
+                .toList();
+        List<Map<String, Object>> nodes = new ArrayList<>();
+        Stream.concat(status.voters().stream(), members.stream()).distinct().forEach(node -> {
+            Map<String, Object> facts = new LinkedHashMap<>();
+            facts.put("name", node.name());
+            facts.put("role", status.voters().isEmpty() || status.voters().contains(node) ? "voter" : "learner");
+            if (!status.voters().isEmpty()) {
+                facts.put("disk", Long.toHexString(node.disk()));
+            }
+            if (status.state() != Group.State.ACTIVE) {
+                facts.put("state", "unknown");
+            } else if (members.contains(node)) {
+                facts.put(
+                        "state",
+                        status.leader()
+                                        .filter(leader -> leader.name().equals(node.name()))
+                                        .isPresent()
+                                ? "leader"
+                                : "follower");
+            } else {
+                facts.put("state", "missing");
+            }
+            nodes.add(facts);
+        });
+        return Map.of("nodes", nodes, "failureTolerance", status.failureTolerance());
     }
 
     static Map<String, Object> stack(ProtocolStack stack) {

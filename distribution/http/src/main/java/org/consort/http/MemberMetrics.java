@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.consort.Group;
 import org.consort.Member;
+import org.consort.MemberId;
 import org.consort.View;
 
 /** The members in a group's statistics, which have the keys {@code member.NAME.WHAT}. */
@@ -21,7 +22,11 @@ final class MemberMetrics {
 
     /** All members of a view, the oldest first. */
     static List<Map<String, Object>> all(View view, Group group, Map<String, String> statistics) {
-        String leader = leader(view, group, statistics);
+        String leader = group.status()
+                .leader()
+                .filter(view::contains)
+                .map(MemberId::name)
+                .orElse("");
         return view.members().stream()
                 .map(member -> {
                     Map<String, Object> facts = GroupJson.member(member, view);
@@ -43,19 +48,6 @@ final class MemberMetrics {
         facts.put("linkTo", !"down".equals(statistics.get(prefix + "link.to")));
         facts.put("linkFrom", !"down".equals(statistics.get(prefix + "link.from")));
         facts.put("suspected", "true".equals(statistics.get(prefix + "suspected")));
-    }
-
-    /** The member that decides the order: the one that the protocol reports, else the oldest, as in a ring. */
-    private static String leader(View view, Group group, Map<String, String> statistics) {
-        String told = statistics.get(group.stack().protocol() + ".leader");
-        if (told == null) {
-            return view.oldest().name();
-        }
-        return view.members().stream()
-                .filter(member -> member.id().toString().equals(told))
-                .map(Member::name)
-                .findFirst()
-                .orElse("");
     }
 
     private static String role(Group group) {

@@ -61,6 +61,8 @@ class AccessMatrixTest {
             READ      GET ~/statistics
             READ      GET ~/pulse
             READ      GET ~/history
+            READ      GET ~/voters
+            OPERATE   POST ~/voters {"add":["nobody"]}
             READ      GET ~/stack
             ANONYMOUS PUT ~/stack {"protocol":"none","settings":{"storage":"durable"}}
             OPERATE   PUT ~/stack {"protocol":"none","settings":{"storage":"durable"},"security":"encrypted:k"}

@@ -32,7 +32,7 @@ final class StartupWait {
                     + "' shows the progress");
         }
         long wait = Math.max(1, remainingSeconds());
-        return new Client(home.socket()).run("consort:status --wait " + wait, wait + Client.ANSWER_SECONDS);
+        return new Client(home.socket()).run("consort:status --local --wait " + wait, wait + Client.ANSWER_SECONDS);
     }
 
     private long remainingSeconds() {

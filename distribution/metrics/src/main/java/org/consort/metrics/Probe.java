@@ -3,7 +3,6 @@ package org.consort.metrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consort.Group;
@@ -19,7 +18,7 @@ enum Probe {
         @Override
         void look(MonitoredNode node, List<String> faults) {
             for (Group group : node.groups()) {
-                long silent = Long.parseLong(group.statistics().getOrDefault("thread.silent.ms", "0"));
+                long silent = group.status().threadSilence().toMillis();
                 if (silent > node.timeoutMillis()) {
                     faults.add("the thread of group '" + group.name() + "' has been unresponsive for " + silent / 1000
                             + " s");
@@ -53,11 +52,13 @@ enum Probe {
             LIVE.look(node, faults);
             READY.look(node, faults);
             for (Group group : node.groups()) {
-                Map<String, String> told = group.statistics();
-                if (!told.getOrDefault("storage.trouble", "").isEmpty()) {
+                Group.Status status = group.status();
+                if (status.has(Group.Condition.Kind.DISK_FAILING)) {
                     faults.add("the disk of group '" + group.name() + "' is failing");
-                } else if (group.state() == Group.State.ACTIVE
-                        && !group.stateDetail().isEmpty()) {
+                } else if (status.state() == Group.State.ACTIVE && status.has(Group.Condition.Kind.VOTER_MISSING)) {
+                    faults.add("group '" + group.name() + "' is missing a voter; further failures that it can bear: "
+                            + status.failureTolerance());
+                } else if (status.state() == Group.State.ACTIVE && !status.isHealthy()) {
                     faults.add("group '" + group.name() + "' is ACTIVE with a warning");
                 }
             }

@@ -2,6 +2,7 @@ package org.consort.metrics;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.consort.Group;
 
 /**
@@ -24,11 +25,11 @@ record StatisticsSample(String name, Map<String, String> values) {
                 all.put("protocol." + key.substring(own.length()), value);
             }
         });
-        String self = group.self().toString();
+        Group.Status status = group.status();
         all.put("protocol", protocol);
         all.put("primary", group.state() == Group.State.ACTIVE ? "1" : "0");
-        all.put("leads", self.equals(all.get("protocol.leader")) ? "1" : "0");
-        all.put("storage.fails", all.getOrDefault("storage.trouble", "").isEmpty() ? "0" : "1");
+        all.put("leads", status.leader().equals(Optional.of(group.self())) ? "1" : "0");
+        all.put("storage.fails", status.has(Group.Condition.Kind.DISK_FAILING) ? "1" : "0");
         all.putIfAbsent("protocol.bypasses", "0");
         all.putIfAbsent("stack.pause.histogram", NO_PAUSES);
         StatisticsSample sample = new StatisticsSample(group.name(), all);

@@ -27,12 +27,19 @@ final class ContainerHealth {
     private List<Group> seen = List.of();
     private List<Problems.Problem> wrong = List.of();
     private boolean isGood;
+    private boolean isLocal;
 
     /** If the container {@code deploys} features, it is healthy only when it runs those of its groups. */
     ContainerHealth(GroupTracker groups, Supplier<List<Problems.Problem>> problems, BooleanSupplier deploys) {
         this.deploys = deploys;
         this.groups = groups;
         this.problems = problems;
+    }
+
+    /** Whether only this node counts. It has started well, for example, although another voter is still missing. */
+    ContainerHealth local(boolean only) {
+        isLocal = only;
+        return this;
     }
 
     /** Checks until the container is healthy, a problem is permanent, or the time is over. Meanwhile prints what it is waiting for. */
@@ -65,8 +72,11 @@ final class ContainerHealth {
     }
 
     /** A group that works may still have a warning, for example that its disk fails. */
-    private static boolean isWell(Group group) {
-        return group.state() == Group.State.ACTIVE && group.stateDetail().isEmpty();
+    private boolean isWell(Group group) {
+        Group.Status status = group.status();
+        return status.state() == Group.State.ACTIVE
+                && status.conditions().stream()
+                        .allMatch(condition -> isLocal && condition.kind() == Group.Condition.Kind.VOTER_MISSING);
     }
 
     /** Something has to be corrected, and no group is on its way. */
@@ -109,7 +119,7 @@ final class ContainerHealth {
         wrong = List.copyOf(found);
         isGood = wrong.isEmpty()
                 && active.size() == seen.size()
-                && active.stream().allMatch(ContainerHealth::isWell);
+                && active.stream().allMatch(this::isWell);
     }
 
     private Optional<String> featureProblem(Group group) {
@@ -141,7 +151,14 @@ final class ContainerHealth {
         facts.put("state", group.state());
         facts.put("why", group.stateDetail());
         facts.put("self", group.self());
-        facts.put("lastCopy", "true".equals(group.statistics().get("last.copy")));
+        Group.Status status = group.status();
+        facts.put("lastCopy", status.hasLastCopy());
+        facts.put("failureTolerance", status.failureTolerance());
+        facts.put(
+                "conditions",
+                status.conditions().stream()
+                        .map(condition -> condition.kind().name())
+                        .toList());
         StatusTables.viewOf(group).ifPresent(view -> {
             facts.put("view", view.number());
             facts.put("members", view.members().stream().map(m -> m.name()).toList());

@@ -40,7 +40,7 @@ public final class GroupCommands {
     static final String GROUP_USAGE = "consort:group list|view|members|history [GROUP] [--last N] [--json] [--watch]";
     static final String SUBMIT_USAGE =
             "consort:submit [GROUP] TEXT [--level broadcast|reliable|atomic] [--wait SECONDS] [--json]";
-    static final String STATUS_USAGE = "consort:status [--wait SECONDS] [--json] [--watch]";
+    static final String STATUS_USAGE = "consort:status [--wait SECONDS] [--local] [--json] [--watch]";
     private static final List<String> GROUP_VERBS = List.of("list", "view", "members", "history");
 
     private final GroupTracker groups = new GroupTracker();
@@ -152,6 +152,7 @@ public final class GroupCommands {
         Arguments arguments = new Arguments(STATUS_USAGE, given);
         arguments.words(0);
         ContainerHealth health = new ContainerHealth(groups, problems::found, () -> featureReader != null)
+                .local(arguments.has("--local"))
                 .await(arguments.number("--wait", 0), session.getConsole());
         health.print(session.getConsole(), arguments.has("--json"));
         if (!health.isGood()) {

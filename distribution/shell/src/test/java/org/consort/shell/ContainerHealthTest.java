@@ -6,9 +6,11 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.feature.Features;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,10 +24,22 @@ class ContainerHealthTest {
     void a_node_is_healthy_only_with_its_features(int readsWhileJoining, String whyNotReady, boolean healthy)
             throws InterruptedException {
         AtomicInteger reads = new AtomicInteger();
+        Supplier<Group.State> state =
+                () -> reads.incrementAndGet() > readsWhileJoining ? Group.State.ACTIVE : Group.State.JOINING;
         Features features = proxy(Features.class, (self, method, arguments) -> Optional.ofNullable(whyNotReady));
         GroupTracker groups = new GroupTracker();
         groups.add(proxy(Group.class, (self, method, arguments) -> switch (method.getName()) {
-            case "state" -> reads.incrementAndGet() > readsWhileJoining ? Group.State.ACTIVE : Group.State.JOINING;
+            case "state" -> state.get();
+            case "status" ->
+                new Group.Status(
+                        state.get(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        List.of(),
+                        false,
+                        Duration.ZERO,
+                        Duration.ZERO);
             case "get" -> features;
             default -> "";
         }));

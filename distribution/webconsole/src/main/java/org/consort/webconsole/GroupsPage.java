@@ -83,8 +83,7 @@ public final class GroupsPage extends AbstractServlet {
         String name = Encode.forHtml(group.name());
         // An active group has something to report, too, for example another group of the same name.
         String state = group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail());
-        boolean isHealthy =
-                group.state() == Group.State.ACTIVE && group.stateDetail().isEmpty();
+        boolean isHealthy = group.status().isHealthy();
         String configure = pid(group)
                 .map(pid -> "<a href=\"configMgr/" + Encode.forHtmlAttribute(Encode.forUriComponent(pid))
                         + "\">Configure</a>")

@@ -84,12 +84,20 @@ class StructureTest {
     @Test
     void http_handlers_reach_protected_resources_only_through_the_views_of_their_client() {
         Map<String, String> guards = Map.of(
-                ".database.Database.", "ClientDatabase",
-                ".SchedulerTracker.of(", "ClientScheduler",
-                ".FeatureReader.read(", "ClientDeployer",
-                ".Features.submit(", "ClientDeployer",
-                ".DeploymentProgress.<init>(", "ClientDeployer",
-                ".Group.changeStack(", "ApiRequest");
+                ".database.Database.",
+                "ClientDatabase",
+                ".SchedulerTracker.of(",
+                "ClientScheduler",
+                ".FeatureReader.read(",
+                "ClientDeployer",
+                ".Features.submit(",
+                "ClientDeployer",
+                ".DeploymentProgress.<init>(",
+                "ClientDeployer",
+                ".Group.changeStack(",
+                "ApiRequest",
+                ".Group.changeVoters(",
+                "ApiRequest");
         Set<String> users = new TreeSet<>();
         for (JavaClass type : all.get(Repository.modules(module -> module.path().equals("distribution/http"))
                 .get(0))) {
@@ -103,6 +111,21 @@ class StructureTest {
         }
 
         assertEquals(Set.copyOf(guards.values()), users);
+    }
+
+    /** Decisions use {@code Group.status()}. */
+    @Test
+    void only_code_that_displays_the_statistics_of_a_group_reads_them() {
+        Set<String> readers = new TreeSet<>();
+        all.forEach((module, classes) -> classes.stream()
+                .filter(type -> !module.path().startsWith("itests"))
+                .filter(type -> type.getAccessesFromSelf().stream()
+                        .anyMatch(access -> access.getTarget().getFullName().equals("org.consort.Group.statistics()")))
+                .forEach(type -> readers.add(type.getSimpleName())));
+
+        assertEquals(
+                Set.of("DemoMember", "EventHistory", "GroupPulse", "PulseHandlers", "StatisticsSample", "StatusTables"),
+                readers);
     }
 
     @Test

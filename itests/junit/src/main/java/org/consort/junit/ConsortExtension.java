@@ -294,7 +294,10 @@ public final class ConsortExtension
         run = new Run(context.getUniqueId(), new InProcessNetwork(), Files.createTempDirectory("consort-junit"));
         for (String name : founders) {
             start(name);
-            awaitView(nodes.keySet().toArray(String[]::new));
+            // A durable group is founded only when all its configured members run.
+            if (nodes.size() == founders.size() || !groupSettings().settings().containsKey("static.members")) {
+                awaitView(nodes.keySet().toArray(String[]::new));
+            }
         }
     }
 

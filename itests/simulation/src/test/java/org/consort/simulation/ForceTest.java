@@ -308,7 +308,7 @@ class ForceTest {
      */
     @Test
     void an_undecided_view_is_installed_on_the_forced_line() {
-        long seed = 1_841_674_565_315_590L;
+        long seed = 5_220;
         SimResult result = QuorumRuns.FORCED_DURABLE.run(seed);
         result.orThrow(QuorumRuns.FORCED_DURABLE.replayCommand(seed));
 

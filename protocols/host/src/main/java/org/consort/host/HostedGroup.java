@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,7 @@ import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus;
 import org.consort.host.context.MemberContext.End;
@@ -85,10 +87,8 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
     private volatile @Nullable LocalMember local;
 
-    private final StackRequests stackRequests = new StackRequests(
-            this::stateDetail,
-            task -> callbacks().execute(task),
-            () -> callbacks().future());
+    private final StackRequests stackRequests =
+            new StackRequests(this::stateDetail, task -> callbacks().execute(task), this::future);
     private volatile boolean leaving;
     private volatile List<String> seeds;
 
@@ -359,6 +359,23 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
     }
 
     @Override
+    public Status status() {
+        Optional<LocalMember> member = local();
+        return status.snapshot(
+                retained.index() > 0 || member.filter(LocalMember::hasLastCopy).isPresent(),
+                Duration.ofNanos(host.settings().timing().suspicionNanos()),
+                member.map(LocalMember::threadSilence).orElse(Duration.ZERO));
+    }
+
+    @Override
+    public CompletableFuture<List<VoterId>> changeVoters(Set<String> remove, Set<String> add) {
+        Set<String> removed = Set.copyOf(remove);
+        Set<String> added = Set.copyOf(add);
+        return ValueFuture.of(stackRequests.<List<VoterId>>ask(
+                () -> local, (of, outcome) -> of.changeVoters(removed, added, outcome)));
+    }
+
+    @Override
     public CompletableFuture<View> joined() {
         return status.joined().copy();
     }
@@ -462,9 +479,9 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         host.describe(all);
         local().ifPresent(member -> member.describe(all));
         all.put("retained.index", String.valueOf(retained.index()));
-        if (retained.index() > 0) {
-            all.put("last.copy", "true");
-        }
+        Status now = status();
+        all.put("last.copy", String.valueOf(now.hasLastCopy()));
+        all.put("failure.tolerance", String.valueOf(now.failureTolerance()));
         return all;
     }
 

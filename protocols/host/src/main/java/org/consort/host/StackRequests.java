@@ -15,7 +15,7 @@ import org.consort.host.security.SecurityLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stack changes that users of this node have requested and that have no outcome yet. Each gets one, whichever incarnation it was
+ * The changes of the stack and of the voters that users of this node have requested and that have no outcome yet. Each gets one, whichever incarnation it was
  * requested in. Any thread.
  */
 final class StackRequests {
@@ -24,8 +24,12 @@ final class StackRequests {
 
     private final Supplier<String> why;
     private final Consumer<Runnable> callbacks;
-    private final Supplier<CompletableFuture<Outcome<StackChangeResult>>> futures;
-    private final Set<CompletableFuture<Outcome<StackChangeResult>>> open = ConcurrentHashMap.newKeySet();
+    private final Futures futures;
+    private final Set<Consumer<String>> open = ConcurrentHashMap.newKeySet();
+
+    interface Futures {
+        <T> CompletableFuture<T> create();
+    }
 
     /** The current member; null if there is none. */
     interface Now {
@@ -33,10 +37,7 @@ final class StackRequests {
         LocalMember local();
     }
 
-    StackRequests(
-            Supplier<String> why,
-            Consumer<Runnable> callbacks,
-            Supplier<CompletableFuture<Outcome<StackChangeResult>>> futures) {
+    StackRequests(Supplier<String> why, Consumer<Runnable> callbacks, Futures futures) {
         this.why = why;
         this.callbacks = callbacks;
         this.futures = futures;
@@ -73,31 +74,30 @@ final class StackRequests {
         }
     }
 
-    private CompletableFuture<Outcome<StackChangeResult>> ask(
-            Now now, BiConsumer<LocalMember, CompletableFuture<Outcome<StackChangeResult>>> request) {
-        CompletableFuture<Outcome<StackChangeResult>> outcome = futures.get();
+    /** Passes a request to the current member. */
+    <T> CompletableFuture<Outcome<T>> ask(Now now, BiConsumer<LocalMember, CompletableFuture<Outcome<T>>> request) {
+        CompletableFuture<Outcome<T>> outcome = futures.create();
         LocalMember of = now.local();
         if (of == null) {
             // At once: a group that was left has no callbacks any more.
             outcome.complete(new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, outside(why.get())));
             return outcome;
         }
-        open.add(outcome);
-        var unused = outcome.whenComplete((done, failure) -> open.remove(outcome));
+        Consumer<String> giveUp = because -> outcome.complete(new Outcome.Unknown<>(outside(because)));
+        open.add(giveUp);
+        var unused = outcome.whenComplete((done, failure) -> open.remove(giveUp));
         of.context().execute(() -> request.accept(of, outcome));
         if (now.local() != of) {
             // The member is ending or has ended. Its open requests may have been answered before this one was among
             // them.
-            outcome.complete(new Outcome.Unknown<>(outside(why.get())));
+            giveUp.accept(why.get());
         }
         return outcome.copy();
     }
 
     /** The member has ended. */
     void giveUp(String because) {
-        for (CompletableFuture<Outcome<StackChangeResult>> each : open) {
-            callbacks.accept(() -> each.complete(new Outcome.Unknown<>(outside(because))));
-        }
+        open.forEach(each -> callbacks.accept(() -> each.accept(because)));
     }
 
     private static String outside(String because) {

@@ -127,7 +127,7 @@ class GroupIdentityTest {
         Group a = cluster.start("a");
         cluster.network.run(60_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(a.stateDetail().contains("this node was in the group with b, c"), a.stateDetail());
+        assertTrue(a.stateDetail().contains("this node waits for b, c"), a.stateDetail());
 
         cluster.network.heal();
         cluster.awaitTogether("a", "b", "c");

@@ -26,6 +26,8 @@ final class CommitDelivery {
     private long delivered;
     private long nextIndex;
     private boolean isWitness;
+    private long recoveredCommit;
+    private boolean hasTooFewVoters;
 
     CommitDelivery(RaftContext context, PendingBlocks pending) {
         this.self = context.self();
@@ -45,6 +47,28 @@ final class CommitDelivery {
         committed = log.base().position();
         delivered = committed;
         nextIndex = log.base().nextIndex();
+        reportVoters(log.base().config());
+    }
+
+    private void reportVoters(VoterConfiguration stored) {
+        if (durable.isDurable()) {
+            hasTooFewVoters = InitialVoters.areTooFew(stored.disks(), view);
+            host.voters(stored.disks());
+        }
+    }
+
+    /** See {@link InitialVoters#areTooFew}. */
+    boolean hasTooFewVoters() {
+        return hasTooFewVoters;
+    }
+
+    /** The position up to which the records of an earlier process show the log to be committed. */
+    long recoveredCommit() {
+        return recoveredCommit;
+    }
+
+    void recoveredCommit(long position) {
+        recoveredCommit = position;
     }
 
     /** Continues at the base of the log after a gap. Nothing is delivered any more, but this member still stores entries and votes. */
@@ -66,6 +90,7 @@ final class CommitDelivery {
         delivered = position;
         nextIndex = index;
         view = at;
+        reportVoters(log.baseAfter(position).config());
     }
 
     /** The last position that is known to be committed. */
@@ -134,6 +159,8 @@ final class CommitDelivery {
                 enter(viewEntry.view());
             } else if (entry.content() instanceof EntryContent.EpochEnd end) {
                 host.resumed(end.view());
+            } else if (entry.content() instanceof EntryContent.ConfigurationEntry configuration) {
+                reportVoters(configuration.config());
             }
         }
         return any;
@@ -144,12 +171,18 @@ final class CommitDelivery {
         if (block.level() != Delivery.BEST_EFFORT && !isWitness) {
             host.deliver(block, block.level() == Delivery.ATOMIC ? entry.index() : entry.index() - 1);
         }
-        if (block.origin() == ordinal) {
+        if (block.origin() == ordinal && !resumed) {
             pending.committed(blockEntry.number());
         }
     }
 
     private void enter(View next) {
+        if (resumed) {
+            // A voter takes part in the recovery whether or not it was a member.
+            view = next;
+            host.install(next);
+            return;
+        }
         boolean leaves = status.isLeaving(self);
         status.enter(view, next);
         for (org.consort.Member member : view.members()) {

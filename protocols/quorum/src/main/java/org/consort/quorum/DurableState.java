@@ -109,7 +109,12 @@ final class DurableState {
 
     /** Stores everything that is needed to continue from what is delivered now. */
     void checkpoint(TermState term, RaftLog log, CommitDelivery delivery) {
-        LogRecords.head(record.clear(), term, log, delivery);
+        LogBase base = log.base();
+        LogRecords.head(
+                record.clear(),
+                term,
+                new LogRecords.Head(
+                        base, log.numbersAt(base.position()), delivery.delivered(), delivery.lastIndex() + 1));
         put();
         boolean first = !begun;
         begun = true;

@@ -1,5 +1,6 @@
 package org.consort.quorum;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,22 +9,27 @@ import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.VoterId;
+import org.consort.spi.Frame;
+import org.consort.spi.protocol.RecoveredLog;
 
 /**
  * Ends a recovered epoch: when its leader has committed everything in the log, it appends the view of the members that
  * have returned. See {@code docs/adr/0012-recovering-a-group.md}.
  */
-final class EpochRecovery {
+final class EpochRecovery implements RecoveredLog {
 
     private static final int TIMEOUT_FACTOR = 4;
 
     private final RaftContext context;
     private final RaftLog log;
+    private final CommitDelivery delivery;
     private final Map<String, Member> returned = new LinkedHashMap<>();
     private long establishedTerm = -1;
     private long dueNanos;
 
-    EpochRecovery(RaftContext context) {
+    EpochRecovery(RaftContext context, CommitDelivery delivery) {
+        this.delivery = delivery;
         this.context = context;
         this.log = context.log();
     }
@@ -33,21 +39,21 @@ final class EpochRecovery {
         returned.put(is.name(), is);
     }
 
-    /** The identity that a process has in the log; its current one if the log does not know it. */
+    /** The identity of the disk that a process has returned with. */
     MemberId known(MemberId process) {
-        for (Voter voter : log.config().all()) {
-            if (voter.id().name().equals(process.name())) {
-                return voter.id();
-            }
-        }
-        return log.view().member(process.name()).map(Member::id).orElse(process);
+        Member is = returned.get(process.name());
+        return is == null ? process : Voter.idOf(VoterId.of(is));
+    }
+
+    private boolean hasReturned(Voter voter) {
+        return returned.containsKey(voter.id().name()) && known(voter.id()).equals(voter.id());
     }
 
     /** Names of the voters that have not returned. */
     String missing() {
         StringBuilder names = new StringBuilder();
         for (Voter voter : log.config().all()) {
-            if (!returned.containsKey(voter.id().name())) {
+            if (!hasReturned(voter)) {
                 names.append(names.length() == 0 ? "" : ", ").append(voter.id().name());
             }
         }
@@ -90,31 +96,66 @@ final class EpochRecovery {
     private boolean isThere(Leader leader, int ordinal) {
         for (Voter voter : log.config().all()) {
             if (voter.ordinal() == ordinal) {
-                return isThere(leader, ordinal, voter.id().name());
+                return isThere(leader, voter);
             }
         }
         return false;
     }
 
-    /**
-     * True if a voter has returned and has the whole log. A voter that lacks entries may never get them, since its log
-     * may end before the leader's log begins. It joins as a new member.
-     */
-    private boolean isThere(Leader leader, int ordinal, String name) {
-        return returned.containsKey(name) && (ordinal == context.ordinal() || leader.matched(ordinal) >= log.last());
+    /** True if a voter has returned and has the whole log. Any other node joins the next epoch later. */
+    private boolean isThere(Leader leader, Voter voter) {
+        return hasReturned(voter)
+                && (voter.ordinal() == context.ordinal() || leader.matched(voter.ordinal()) >= log.last());
     }
 
     private View next(Leader leader) {
         View view = log.view();
         int ordinal = view.nextOrdinal();
         List<Member> members = new ArrayList<>();
-        for (Member member : view.members()) {
-            if (isThere(leader, member.ordinal(), member.name())) {
-                Member is = java.util.Objects.requireNonNull(returned.get(member.name()));
+        for (Voter voter : log.config().all()) {
+            if (isThere(leader, voter)) {
+                Member is =
+                        java.util.Objects.requireNonNull(returned.get(voter.id().name()));
                 members.add(new Member(ordinal++, is.id(), is.addresses(), is.properties()));
             }
         }
         return new View(
                 view.line(), view.number() + 1, log.nextIndex(), view.policy(), view.quorumOf(), ordinal, members);
+    }
+
+    @Override
+    public EntryId base() {
+        return new EntryId(log.base().term(), log.base().position());
+    }
+
+    @Override
+    public boolean reaches(EntryId committed) {
+        return log.reaches(committed.position(), committed.term());
+    }
+
+    @Override
+    public byte[] checkpointRecord() {
+        LogBase base = log.baseAfter(delivery.delivered());
+        TermState withoutVote = new TermState();
+        withoutVote.reach(base.term());
+        Frame record = new Frame();
+        LogRecords.head(
+                record,
+                withoutVote,
+                new LogRecords.Head(base, log.numbersAt(base.position()), base.position(), base.nextIndex()));
+        return bytes(record);
+    }
+
+    @Override
+    public byte[] voteRecord() {
+        Frame record = new Frame();
+        LogRecords.term(record, context.term());
+        return bytes(record);
+    }
+
+    private static byte[] bytes(Frame record) {
+        byte[] bytes = new byte[record.length()];
+        record.writeTo(ByteBuffer.wrap(bytes));
+        return bytes;
     }
 }

@@ -67,14 +67,17 @@ final class Follower {
         pending.sendAgain();
     }
 
-    /** Handles entries from the leader of the current term. */
+    /**
+     * Handles entries from the leader of the current term. If its log differs from one that is committed here, a disk has lost entries. This member
+     * then does not answer, and its host quarantines the log.
+     */
     void take(MemberId leader, AppendEntries frame) {
         leaderIsStuck = frame.stuck();
         if (log.base().isUnknown()) {
             context.sender().hello(leader, delivery.view().number());
-        } else if (has(frame.before(), frame.beforeTerm())) {
+        } else if (log.reaches(frame.before(), frame.beforeTerm())) {
             append(leader, frame);
-        } else {
+        } else if (frame.before() > delivery.committed()) {
             context.sender().refused(leader, held());
         }
     }
@@ -98,7 +101,7 @@ final class Follower {
      * Replaces the log with the leader's base, as InstallSnapshot does (§5.1), but without the state. Returns false if the log already reaches that base.
      */
     boolean skipTo(LogBase base, SequenceNumbers numbers) {
-        if (base.view().number() < delivery.view().number() || has(base.position(), base.term())) {
+        if (base.view().number() < delivery.view().number() || log.reaches(base.position(), base.term())) {
             return false;
         }
         log.skipTo(base, numbers);
@@ -123,10 +126,6 @@ final class Follower {
         log.compact(Math.min(held, delivery.delivered()));
     }
 
-    private boolean has(long position, long itsTerm) {
-        return position < log.base().position() || position <= log.last() && log.termAt(position) == itsTerm;
-    }
-
     /**
      * Whether everything that the leader has sent is committed, although it does not say so: the two are a quorum. This
      * holds only for entries of the leader's own term; earlier entries are committed with them (§3.6.2).
@@ -146,12 +145,17 @@ final class Follower {
         for (int i = 0; i < frame.count(); i++) {
             position++;
             if (position <= delivery.committed()) {
-                continue;
+                if (log.reaches(position, frame.terms()[i])) {
+                    continue;
+                }
+
+                return;
             }
             if (position <= log.last()) {
                 if (log.termAt(position) == frame.terms()[i]) {
                     continue;
                 }
+                reportOverwritten(position);
                 log.truncate(position);
                 inStep = false;
             }
@@ -167,5 +171,15 @@ final class Follower {
         if (!inStep) {
             pending.sendAgain();
         }
+    }
+
+    private void reportOverwritten(long from) {
+        for (long position = from; context.resumed() && position <= log.last(); position++) {
+            if (log.at(position).content() instanceof EntryContent.BlockEntry) {
+                context.host().overwrites(position <= delivery.recoveredCommit());
+                break;
+            }
+        }
+        delivery.recoveredCommit(Math.min(delivery.recoveredCommit(), from - 1));
     }
 }

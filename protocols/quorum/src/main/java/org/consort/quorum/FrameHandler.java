@@ -165,8 +165,11 @@ final class FrameHandler {
         VoterConfiguration config = VoterConfiguration.read(in);
         SequenceNumbers numbers = SequenceNumbers.read(in);
         in.atEnd();
-        in.check(!context.durable().isDurable(), "a gap in a log on disk");
-        if (of >= term.number()
+        if (context.durable().isDurable()) {
+            if (of >= term.number() && !machine.log.reaches(position, positionTerm)) {
+                context.host().excluded("the leader no longer has the entries that this member lacks");
+            }
+        } else if (of >= term.number()
                 && follow(from, of, 0, nowNanos)
                 && machine.follower.skipTo(new LogBase(position, positionTerm, nextIndex, view, config), numbers)) {
             machine.leave();

@@ -142,9 +142,12 @@ final class Leader implements VotePredicate {
     /**
      * A member lacks entries from before this leader joined. An older member may have them, and takes over the
      * leadership. If none has, the other one joins again. With a log in memory, it first becomes a witness,
-     * because its removal may need its own vote.
+     * because its removal may need its own vote. In a recovered epoch, its host fetches a snapshot.
      */
     private void giveWay(MemberId to, String what) {
+        if (context.resumed()) {
+            return;
+        }
         Progress successor = null;
         for (Progress other : targets) {
             boolean older = other.ordinal() < (successor == null ? context.ordinal() : successor.ordinal());
@@ -155,9 +158,10 @@ final class Leader implements VotePredicate {
         if (successor != null) {
             context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW);
             context.term().rest();
+        } else {
+            context.sender().skip(to, log.base(), log.numbersAt(log.base().position()));
         }
         if (successor == null && !context.durable().isDurable()) {
-            context.sender().skip(to, log.base(), log.numbersAt(log.base().position()));
             context.status().leaves(to);
         } else {
             context.host()
@@ -336,7 +340,7 @@ final class Leader implements VotePredicate {
     long heldByAll() {
         long held = delivery.kept();
         for (Progress other : targets) {
-            if (log.view().contains(other.id())) {
+            if (context.resumed() || log.view().contains(other.id())) {
                 held = Math.min(held, other.matched());
             }
         }
@@ -398,7 +402,7 @@ final class Leader implements VotePredicate {
         viewAt = log.viewAt();
         configAt = log.configAt();
         boolean isNew = log.find(log.view().number()) >= 0;
-        for (Member member : log.view().members()) {
+        for (Member member : context.resumed() ? List.<Member>of() : log.view().members()) {
             keep(new Voter(member.ordinal(), member.id()), isNew);
         }
         for (Voter voter : log.config().all()) {
@@ -424,7 +428,10 @@ final class Leader implements VotePredicate {
 
     private void keep(Voter member, boolean isNew) {
         if (member.ordinal() != context.ordinal() && targets.find(member.ordinal()) == null) {
-            boolean notStarted = isNew && !log.config().has(member.ordinal());
+            // A fixed voter that returns has its vote before its log has begun.
+            boolean notStarted = isNew
+                    && (!log.config().has(member.ordinal())
+                            || context.durable().isDurable() && !delivery.view().contains(member.id()));
             Progress other = new Progress(member, context.settings().windowBytes(), log.last() + 1, notStarted);
             beats.watch(other);
             targets.add(other);

@@ -101,7 +101,9 @@ final class LeaderElection implements VotePredicate {
         } else {
             dueNanos = nowNanos + HELLO_NANOS;
             term.rest();
-            sayHello();
+            if (!context.resumed()) {
+                sayHello();
+            }
         }
     }
 
@@ -176,7 +178,7 @@ final class LeaderElection implements VotePredicate {
         boolean isEqual = asked.last() == log.last() && asked.lastTerm() == log.lastTerm();
         if (isAhead && term.role() == TermState.Role.PRE_CANDIDATE) {
             linkUp(from);
-        } else if (grants && !yielded && mayStand() && (!isEqual || log.ordinalOf(from) < context.ordinal())) {
+        } else if (grants && !yielded && mayStand() && (!isEqual || isOlder(from))) {
             yielded = true;
             term.endPreVote();
             timer.stop();
@@ -184,6 +186,10 @@ final class LeaderElection implements VotePredicate {
             long waitNanos = Math.max(2 * TURN_NANOS, timer.responseNanos() / 2 - 3 * TURN_NANOS);
             dueNanos = nowNanos + waitNanos + seniority(term.leader().orElse(null)) * TURN_NANOS;
         }
+    }
+
+    private boolean isOlder(MemberId other) {
+        return context.resumed() ? other.compareTo(context.self()) < 0 : log.ordinalOf(other) < context.ordinal();
     }
 
     /** Handles an answer, with the term of the member that gives it. */
@@ -242,7 +248,7 @@ final class LeaderElection implements VotePredicate {
         }
         return log.config().has(context.ordinal())
                 || log.configAt() > delivery.committed()
-                        && log.baseAt(log.configAt()).config().has(context.ordinal());
+                        && log.bound(log.baseAt(log.configAt()).config()).has(context.ordinal());
     }
 
     /** If the leader is suspected or dead, the oldest remaining voter does not wait. */

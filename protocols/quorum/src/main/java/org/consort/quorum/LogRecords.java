@@ -34,17 +34,17 @@ final class LogRecords {
 
     private LogRecords() {}
 
-    static void head(Frame record, TermState term, RaftLog log, CommitDelivery delivery) {
+    static void head(Frame record, TermState term, Head head) {
         record.putByte(HEAD);
         writeTerm(record, term);
-        LogBase base = log.base();
+        LogBase base = head.base();
         record.putLong(base.position()).putLong(base.term()).putLong(base.nextIndex());
         View view = base.view();
         record.putLong(view.number()).putLong(view.index()).putInt(view.nextOrdinal());
         MemberCodec.write(record, view.members());
         base.config().write(record);
-        log.numbersAt(base.position()).write(record);
-        record.putLong(delivery.delivered()).putLong(delivery.lastIndex() + 1);
+        head.numbers().write(record);
+        record.putLong(head.delivered()).putLong(head.nextIndex());
     }
 
     static Head readHead(ByteReader in, View like) {

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.Member;
 import org.consort.View;
+import org.consort.VoterId;
 
 /**
- * Changes the members and voters of the group, at the leader: one step at a time, each a log entry. Every voter is a
- * member. So a member loses its vote before it is removed, and gets a vote only after it was added.
+ * Changes the members and voters of the group, at the leader: one step at a time, each a log entry. In memory, every voter
+ * is a member: it loses its vote before it is removed. On disk, the voters are fixed, and members come and go without changing them.
  */
 final class MembershipChange {
 
@@ -41,10 +42,77 @@ final class MembershipChange {
     boolean step(long nowNanos) {
         long newest = Math.max(log.viewAt(), log.configAt());
         boolean settled = settledAt == newest && settledStatus == status.changes();
-        if (settled || !leader.isEstablished() || newest > delivery.committed() || mayHaveEnded()) {
+        return !settled && mayChange() && step(newest, nowNanos);
+    }
+
+    private boolean mayChange() {
+        return leader.isEstablished()
+                && Math.max(log.viewAt(), log.configAt()) <= delivery.committed()
+                && !mayHaveEnded();
+    }
+
+    /** See {@link org.consort.spi.protocol.Protocol#changeVoters}. */
+    void request(List<VoterId> expected, List<VoterId> wanted) {
+        if (mayChange()
+                && !log.config().isJoint()
+                && log.storedConfig().disks().ids().equals(expected)) {
+            askFixed(wanted, false);
+        }
+    }
+
+    /** Starts the transition to other fixed voters, if the new ones have caught up. Returns true if it did. */
+    private boolean askFixed(List<VoterId> wanted, boolean isOpen) {
+        List<VoterId> now = log.storedConfig().disks().ids();
+        for (VoterId voter : wanted) {
+            if (!now.contains(voter)
+                    && voter.memberOf(log.view())
+                            .filter(member -> !goes(member) && hasBegun(member))
+                            .isEmpty()) {
+                return false;
+            }
+        }
+        VoterConfiguration joint = VoterConfiguration.ofDisks(wanted, now, isOpen);
+        if (!isAvailable(log.bound(joint))) {
             return false;
         }
-        return step(newest, nowNanos);
+        leader.append(new EntryContent.ConfigurationEntry(joint));
+        return true;
+    }
+
+    private boolean isAvailable(VoterConfiguration config) {
+        return context.quorum().of(config, new AvailableVoters(config));
+    }
+
+    /** Takes the next step with fixed voters. Returns true if a later step may be due although no member's status has changed. */
+    private boolean stepFixed(long nowNanos) {
+        VoterConfiguration stored = log.storedConfig();
+        List<VoterId> voters = stored.settled().disks().ids();
+        if (stored.isJoint()) {
+            boolean isOpen = stored.isOpen() && !InitialVoters.areComplete(voters, log.view());
+            leader.append(new EntryContent.ConfigurationEntry(VoterConfiguration.ofDisks(voters, List.of(), isOpen)));
+            return true;
+        }
+        if (!log.config().has(context.ordinal())) {
+            // This leader has committed its own removal from the voters (§4.2.2).
+            leader.best().ifPresent(successor -> context.sender().plain(successor.id(), MessageKind.TIMEOUT_NOW));
+            context.term().rest();
+            return false;
+        }
+        boolean waits = false;
+        for (Member member : stored.isOpen() ? log.view().members() : List.<Member>of()) {
+            if (InitialVoters.lack(voters, member.name(), log.view())) {
+                waits = true;
+                List<VoterId> more = new ArrayList<>(voters);
+                more.add(VoterId.of(member));
+                if (askFixed(more, true)) {
+                    return true;
+                }
+            }
+        }
+        if (isAvailable(log.config())) {
+            changeView(nowNanos);
+        }
+        return waits;
     }
 
     /**
@@ -58,6 +126,14 @@ final class MembershipChange {
 
     private boolean step(long newest, long nowNanos) {
         long before = log.last();
+        boolean waits = context.durable().isDurable() ? stepFixed(nowNanos) : stepInMemory(nowNanos);
+        boolean any = log.last() > before;
+        settledAt = any || waits ? -1 : newest;
+        settledStatus = status.changes();
+        return any;
+    }
+
+    private boolean stepInMemory(long nowNanos) {
         if (log.config().isJoint()) {
             leader.append(new EntryContent.ConfigurationEntry(settled(log.config())));
         } else {
@@ -66,11 +142,7 @@ final class MembershipChange {
         if (!log.config().isJoint()) {
             changeView(nowNanos);
         }
-        boolean any = log.last() > before;
-        boolean allVote = log.config().voters().size() == log.view().size();
-        settledAt = any || !allVote ? -1 : newest;
-        settledStatus = status.changes();
-        return any;
+        return log.config().voters().size() != log.view().size();
     }
 
     /**
@@ -151,7 +223,7 @@ final class MembershipChange {
     /** Starts the transition to other voters. Returns false if they, or the old voters, are not a quorum. */
     private boolean ask(VoterConfiguration config, List<Voter> next) {
         VoterConfiguration joint = config.joinedBy(next);
-        if (!context.quorum().allows(next, config) || !context.quorum().of(joint, new AvailableVoters(joint))) {
+        if (!context.quorum().allows(next, config) || !isAvailable(joint)) {
             return false;
         }
         leader.append(new EntryContent.ConfigurationEntry(joint));
@@ -162,7 +234,7 @@ final class MembershipChange {
         View view = log.view();
         List<Member> members = new ArrayList<>();
         for (Member member : view.members()) {
-            if (!goes(member) || log.config().has(member.ordinal())) {
+            if (!goes(member) || !context.durable().isDurable() && log.config().has(member.ordinal())) {
                 members.add(member);
             }
         }

@@ -14,10 +14,10 @@ final class Quorum {
     private final MemberStatus status;
     private final boolean deadComeBack;
 
-    /** @param deadComeBack true if restarted processes recover their votes and logs, so that a proven death excuses no voter */
+    /** @param deadComeBack true if the voters are fixed. A quorum is then a majority of them, without exceptions */
     Quorum(View view, MemberStatus status, boolean deadComeBack) {
         this.deadComeBack = deadComeBack;
-        this.policy = view.policy();
+        this.policy = deadComeBack ? View.Policy.MAJORITY : view.policy();
         this.configured = view.quorumOf();
         this.status = status;
     }
@@ -76,7 +76,7 @@ final class Quorum {
         int yes = 0;
         int counted = 0;
         for (int i = 0; i < voters.size(); i++) {
-            yes += votes.has(voters.get(i).ordinal()) ? 1 : 0;
+            yes += !voters.get(i).isAbsent() && votes.has(voters.get(i).ordinal()) ? 1 : 0;
             counted += counts(voters.get(i)) ? 1 : 0;
         }
         boolean majority = yes >= majorityOf(counted);

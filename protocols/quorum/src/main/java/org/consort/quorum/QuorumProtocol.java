@@ -2,8 +2,11 @@ package org.consort.quorum;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.View;
+import org.consort.VoterId;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
@@ -11,6 +14,7 @@ import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
+import org.consort.spi.protocol.RecoveredLog;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +154,17 @@ final class QuorumProtocol implements Protocol {
     }
 
     @Override
+    public void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
+        machine().changeVoters(expected, wanted);
+        machine().turn(nowNanos);
+    }
+
+    @Override
+    public Optional<RecoveredLog> recoveredLog() {
+        return Optional.of(machine().recovery);
+    }
+
+    @Override
     public boolean readIndex(long token, long nowNanos) {
         return !host.isShut() && machine().read(token, nowNanos);
     }
@@ -195,6 +210,11 @@ final class QuorumProtocol implements Protocol {
         if (machine != null) {
             machine.close();
         }
+    }
+
+    @Override
+    public Optional<MemberId> leader(View view) {
+        return machine().term.leader();
     }
 
     @Override

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftLog {
 
     private final DurableState durable;
+    private final VoterBinding binding;
     private LogBase base;
     private @Nullable LogEntry[] ring = new LogEntry[64];
     private int head;
@@ -21,6 +22,7 @@ final class RaftLog {
     private long bytes;
     private View view;
     private VoterConfiguration config;
+    private VoterConfiguration bound = VoterConfiguration.NONE;
     private long committed;
     private long viewAt;
     private long configAt;
@@ -32,7 +34,8 @@ final class RaftLog {
      */
     private boolean beginsWithView = true;
 
-    RaftLog(LogBase base, DurableState durable) {
+    RaftLog(LogBase base, DurableState durable, VoterBinding binding) {
+        this.binding = binding;
         this.base = base;
         this.durable = durable;
         this.view = base.view();
@@ -40,6 +43,7 @@ final class RaftLog {
         this.config = base.config();
         this.viewAt = base.position();
         this.configAt = base.position();
+        bind(true);
     }
 
     /** Starts the log of a joiner at the base that the leader has sent. */
@@ -51,6 +55,7 @@ final class RaftLog {
         viewAt = known.position();
         configAt = known.position();
         numbers = upToThere;
+        bind(true);
     }
 
     /** Discards the whole log, and continues at a later base. */
@@ -122,7 +127,7 @@ final class RaftLog {
 
     /** The configuration that is in effect if the last view is committed, which this member may not know. */
     VoterConfiguration nextConfig() {
-        return isAdmitting() ? config.withAllOf(view) : config;
+        return isAdmitting() ? config.withAllOf(view) : bound;
     }
 
     /**
@@ -130,7 +135,25 @@ final class RaftLog {
      * it a vote, as soon as it is committed.
      */
     VoterConfiguration config() {
+        return bound;
+    }
+
+    /** The same configuration as the log has it: with disks instead of members, if the group is durable. */
+    VoterConfiguration storedConfig() {
         return config;
+    }
+
+    /** Replaces the disks in a configuration of a durable group with the members that run on them. */
+    VoterConfiguration bound(VoterConfiguration stored) {
+        return durable.isDurable() ? binding.bind(stored) : stored;
+    }
+
+    /** Called when the last view or configuration has changed. */
+    private void bind(boolean isViewCommitted) {
+        if (durable.isDurable()) {
+            binding.enter(view, isViewCommitted);
+        }
+        bound = bound(config);
     }
 
     long configAt() {
@@ -171,9 +194,11 @@ final class RaftLog {
         } else if (content instanceof EntryContent.ViewEntry viewEntry) {
             view = viewEntry.view();
             viewAt = last();
+            bind(false);
         } else if (content instanceof EntryContent.ConfigurationEntry configurationEntry) {
             config = configurationEntry.config();
             configAt = last();
+            bind(false);
         } else if (content instanceof EntryContent.EpochEnd end) {
             ends = end.view();
         }
@@ -190,7 +215,7 @@ final class RaftLog {
         }
     }
 
-    /** The configuration after a view is committed. On disk, a joiner has no vote yet: its own log has to begin first. */
+    /** The configuration after a view is committed. On disk, views do not change it. */
     private VoterConfiguration withJoiners(VoterConfiguration then, View before, View after) {
         return durable.isDurable() ? then : then.withJoinersOf(after, before);
     }
@@ -275,6 +300,19 @@ final class RaftLog {
         return new LogBase(position, entry.term(), entry.nextIndex(), begun, then);
     }
 
+    /** The base that this log would have if it were compacted up to a position. */
+    LogBase baseAfter(long position) {
+        LogBase before = baseAt(position);
+        return position > base.position() && at(position).content() instanceof EntryContent.ConfigurationEntry entry
+                ? new LogBase(position, before.term(), before.nextIndex(), before.view(), entry.config())
+                : before;
+    }
+
+    /** Whether this log has, or has had, the entry of this term at this position. */
+    boolean reaches(long position, long term) {
+        return position < base.position() ? term <= base.term() : position <= last() && termAt(position) == term;
+    }
+
     /** The last number of each origin up to a position. */
     SequenceNumbers numbersAt(long position) {
         SequenceNumbers then = numbers.copy();
@@ -310,6 +348,7 @@ final class RaftLog {
         viewAt = base.position();
         config = base.config();
         configAt = base.position();
+        bind(true);
         for (long position = base.position() + 1; position <= last(); position++) {
             EntryContent content = at(position).content();
             if (content instanceof EntryContent.ViewEntry viewEntry) {
@@ -319,9 +358,11 @@ final class RaftLog {
                 }
                 view = viewEntry.view();
                 viewAt = position;
+                bind(position <= committed);
             } else if (content instanceof EntryContent.ConfigurationEntry configurationEntry) {
                 config = configurationEntry.config();
                 configAt = position;
+                bind(false);
             }
         }
     }

@@ -8,10 +8,13 @@ import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.VoterId;
+import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.UndeliveredTail;
+import org.consort.spi.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /** The Raft state machine of one member: its parts, and what they do after each input. */
@@ -19,6 +22,12 @@ final class RaftMachine {
 
     private static final long LEAVE_NANOS = 50_000_000L;
     private static final long LEADERLESS_NANOS = 1_000_000_000L;
+
+    /**
+     * Above every term of a running epoch. A damaged disk may have forgotten its last terms. If one was used again, different entries would have the
+     * same position and term, and logs that differ would seem to match.
+     */
+    static final long FIRST_RECOVERY_TERM = 1L << 40;
 
     final RaftContext context;
     final RaftLog log;
@@ -31,7 +40,7 @@ final class RaftMachine {
     final LeaderElection election;
     final ReadIndex reads;
     private final DurableState durable;
-    private final EpochRecovery recovery;
+    final EpochRecovery recovery;
     private final StallReport stall;
     private @Nullable Leader leader;
     private @Nullable MembershipChange changes;
@@ -44,19 +53,18 @@ final class RaftMachine {
 
     /** Creates a machine that starts without earlier state. */
     RaftMachine(MachineContext machineContext, EpochStart epochStart) {
-        this(machineContext, epochStart, baseOf(epochStart), false);
+        this(machineContext, epochStart, baseOf(epochStart, machineContext.settings()), false);
     }
-
-    private long recoveredCommit;
 
     private RaftMachine(MachineContext machineContext, EpochStart epochStart, LogBase base, boolean resumed) {
         QuorumSettings settings = machineContext.settings();
         MemberId self = machineContext.self();
         GatedContext host = machineContext.host();
         View view = epochStart.view();
-        int ordinal = view.members().get(view.rankOf(self)).ordinal();
+        VoterBinding binding = new VoterBinding(resumed);
         durable = new DurableState(host, settings.isDurable());
-        log = new RaftLog(base, durable);
+        log = new RaftLog(base, durable, binding);
+        int ordinal = resumed ? binding.bind(self).ordinal() : log.ordinalOf(self);
         term = new TermState();
         status = new MemberStatus();
         MessageSender sender = new MessageSender(host, term, view.line());
@@ -69,7 +77,7 @@ final class RaftMachine {
         timer = new ElectionTimer(context);
         election = new LeaderElection(context, delivery, timer);
         reads = new ReadIndex(context, delivery);
-        recovery = new EpochRecovery(context);
+        recovery = new EpochRecovery(context, delivery);
         stall = new StallReport(context, delivery, recovery, LEADERLESS_NANOS);
     }
 
@@ -77,25 +85,42 @@ final class RaftMachine {
     static RaftMachine resumed(MachineContext machineContext, EpochStart epochStart, RecoveredState recovered) {
         Optional<LogRecords.Head> head = recovered.head(epochStart);
         RaftMachine made = new RaftMachine(
-                machineContext, epochStart, head.map(LogRecords.Head::base).orElse(baseOf(epochStart)), true);
+                machineContext,
+                epochStart,
+                head.map(LogRecords.Head::base).orElse(baseOf(epochStart, machineContext.settings())),
+                true);
         if (head.isPresent()) {
             made.log.begin(head.get().base(), head.get().numbers());
-            made.recoveredCommit = recovered.replay(made.log, made.term, epochStart.view());
+            made.delivery.recoveredCommit(recovered.replay(made.log, made.term, epochStart.view()));
+            if (made.log.last() < head.get().delivered()) {
+                throw new MalformedException("the records end before the snapshot");
+            }
             made.delivery.stand(head.get().delivered(), head.get().nextIndex(), epochStart.view());
             made.durable.goOn(made.term, made.log.last());
         }
+        made.term.reach(FIRST_RECOVERY_TERM);
         return made;
     }
 
     /**
-     * All members of a new group, or of a new epoch, start with the same base, and all of them vote. A joiner starts
+     * All members of a new group, or of a new epoch, start with the same base. A joiner starts
      * right after its view, and learns the rest of its base from the leader.
      */
-    private static LogBase baseOf(EpochStart epochStart) {
+    private static LogBase baseOf(EpochStart epochStart, QuorumSettings settings) {
         View view = epochStart.view();
-        return epochStart.joins()
-                ? new LogBase(-1, 0, epochStart.nextIndex(), view, VoterConfiguration.NONE)
-                : new LogBase(0, 0, epochStart.nextIndex(), view, VoterConfiguration.of(view));
+        if (epochStart.joins()) {
+            return new LogBase(-1, 0, epochStart.nextIndex(), view, VoterConfiguration.NONE);
+        }
+        if (!settings.isDurable()) {
+            return new LogBase(0, 0, epochStart.nextIndex(), view, VoterConfiguration.of(view));
+        }
+        VoterSet voters = epochStart.voters().ids().isEmpty() ? InitialVoters.of(view) : epochStart.voters();
+        return new LogBase(
+                0,
+                0,
+                epochStart.nextIndex(),
+                view,
+                VoterConfiguration.ofDisks(voters.ids(), List.of(), voters.isOpen()));
     }
 
     void begin(List<Block> pending, long nowNanos) {
@@ -119,6 +144,7 @@ final class RaftMachine {
 
     boolean accepts() {
         return !leaving
+                && !delivery.hasTooFewVoters()
                 && pendingBlocks.bytes() < context.settings().windowBytes()
                 && log.bytes() < context.settings().logBytes()
                 && durable.waitingBytes() < context.settings().logBytes();
@@ -152,6 +178,12 @@ final class RaftMachine {
             status.joins(joiner, nowNanos);
         } else if (heard != null) {
             context.sender().admit(heard, joiner);
+        }
+    }
+
+    void changeVoters(List<VoterId> expected, List<VoterId> wanted) {
+        if (changes != null && durable.isDurable()) {
+            changes.request(expected, wanted);
         }
     }
 
@@ -198,14 +230,14 @@ final class RaftMachine {
         recovery.returned(is);
     }
 
-    /** The member for which a process acts: after a crash, the member of the same name. */
+    /** The identity under which a process acts: after a crash, that of its disk. */
     MemberId known(MemberId process) {
         return context.resumed() ? recovery.known(process) : process;
     }
 
     /** Delivers what the recovered records show to be committed. */
     void deliverCommitted() {
-        delivery.commit(recoveredCommit);
+        delivery.commit(delivery.recoveredCommit());
         delivery.advance();
     }
 
@@ -227,6 +259,7 @@ final class RaftMachine {
             more = lead(nowNanos) | delivery.advance();
         }
         if (!context.host().isOut()) {
+            settleRole(nowNanos);
             goIfAlone();
             readAgain(nowNanos);
             stall.look(follower.leaderIsStuck(), obstacle(), nowNanos);
@@ -324,7 +357,7 @@ final class RaftMachine {
     private boolean lead(long nowNanos) {
         Leader now = leader;
         MembershipChange how = changes;
-        if (now == null || how == null) {
+        if (now == null || how == null || !term.isLeading()) {
             return false;
         }
         if (!context.resumed()) {

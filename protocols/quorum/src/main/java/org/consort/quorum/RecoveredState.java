@@ -48,7 +48,10 @@ final class RecoveredState {
                 }
                 case LogRecords.TERM -> LogRecords.readTerm(in, term);
                 case LogRecords.ENTRY -> entry(in, log, term, like);
-                case LogRecords.CUT -> log.truncate(in.getCounter());
+                case LogRecords.CUT -> {
+                    log.truncate(in.getCounter());
+                    committed = Math.min(committed, log.last());
+                }
                 case LogRecords.COMMIT -> committed = in.getCounter();
                 default -> throw new MalformedException("unknown record kind");
             }

@@ -69,7 +69,8 @@ final class StallReport implements VotePredicate {
         }
         if (context.term().isLeading()
                 && obstacle.isEmpty()
-                && context.status().isCalm(context.log().view())) {
+                && context.status().isCalm(context.log().view())
+                && context.quorum().of(context.log().config(), ordinal -> true)) {
             return "";
         }
         if (!context.quorum().of(context.log().config(), this)) {
@@ -99,8 +100,8 @@ final class StallReport implements VotePredicate {
 
     private String missing() {
         StringBuilder names = new StringBuilder();
-        for (Voter voter : context.log().config().all()) {
-            if (context.status().isGone(voter.id())) {
+        for (Voter voter : context.log().config().withAbsent()) {
+            if (voter.isAbsent() || context.status().isGone(voter.id())) {
                 names.append(names.length() == 0 ? "" : ", ").append(voter.id().name());
             }
         }

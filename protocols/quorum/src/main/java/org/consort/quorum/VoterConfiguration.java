@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.consort.Member;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
+import org.consort.spi.protocol.VoterSet;
 
 /**
  * The voters of the group. A joint configuration (§4.3) needs a quorum of the voters and one of the former voters.
  *
  * @param voters those whose votes count
  * @param former empty, unless it is joint
+ * @param isOpen see {@link VoterSet#isOpen}
  */
-record VoterConfiguration(List<Voter> voters, List<Voter> former) {
+record VoterConfiguration(List<Voter> voters, List<Voter> former, boolean isOpen) {
 
     static final int VOTER_LIMIT = 255;
 
@@ -24,6 +27,32 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
     VoterConfiguration {
         voters = List.copyOf(voters);
         former = List.copyOf(former);
+    }
+
+    VoterConfiguration(List<Voter> voters, List<Voter> former) {
+        this(voters, former, false);
+    }
+
+    /** A configuration of fixed voters, as the log has it. */
+    static VoterConfiguration ofDisks(List<VoterId> voters, List<VoterId> former, boolean isOpen) {
+        return new VoterConfiguration(numbered(voters), numbered(former), isOpen);
+    }
+
+    private static List<Voter> numbered(List<VoterId> disks) {
+        List<Voter> voters = new ArrayList<>();
+        for (VoterId disk : disks) {
+            voters.add(new Voter(voters.size(), Voter.idOf(disk)));
+        }
+        return voters;
+    }
+
+    /** The reverse of {@link #ofDisks}. The former voters stay until the transition is complete. */
+    VoterSet disks() {
+        List<VoterId> ids = new ArrayList<>();
+        for (Voter voter : isJoint() ? former : voters) {
+            ids.add(new VoterId(voter.id().name(), voter.id().incarnation()));
+        }
+        return new VoterSet(ids, isOpen);
     }
 
     /** All members of a view vote. */
@@ -84,14 +113,25 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
         return false;
     }
 
-    /** All voters, each once. */
+    /** All voters that are not absent, each once. */
     List<Voter> all() {
-        if (!isJoint()) {
+        if (!isJoint() && !has(voters, Voter.ABSENT)) {
             return voters;
         }
+        List<Voter> all = new ArrayList<>();
+        for (Voter voter : withAbsent()) {
+            if (!voter.isAbsent()) {
+                all.add(voter);
+            }
+        }
+        return all;
+    }
+
+    /** All voters, each once. */
+    List<Voter> withAbsent() {
         List<Voter> all = new ArrayList<>(voters);
         for (Voter voter : former) {
-            if (!has(voters, voter.ordinal())) {
+            if (voter.isAbsent() ? !voters.contains(voter) : !has(voters, voter.ordinal())) {
                 all.add(voter);
             }
         }
@@ -101,13 +141,14 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
     void write(Frame frame) {
         write(frame, voters);
         write(frame, former);
+        frame.putByte(isOpen ? 1 : 0);
     }
 
     static VoterConfiguration read(ByteReader in) {
         List<Voter> voters = readVoters(in);
         List<Voter> former = readVoters(in);
         in.check(!voters.isEmpty(), "a configuration without voters");
-        return new VoterConfiguration(voters, former);
+        return new VoterConfiguration(voters, former, in.getFlag());
     }
 
     private static void write(Frame frame, List<Voter> voters) {
@@ -131,7 +172,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former) {
 
     /** The names of all voters, for operators. */
     String names() {
-        return all().stream().map(voter -> voter.id().name()).distinct().collect(Collectors.joining(", "));
+        return withAbsent().stream().map(voter -> voter.id().name()).distinct().collect(Collectors.joining(", "));
     }
 
     /** The identities, and the former ones after a bar. */

@@ -20,6 +20,7 @@ import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -301,21 +302,21 @@ class DurableTest {
     }
 
     @Test
-    void a_leader_takes_the_vote_from_a_dead_member() {
+    void a_dead_member_leaves_the_view_and_keeps_its_vote() {
         lead();
 
-        assertTrue(votersAfterTheDeathOfC().contains("|"), "a joint configuration");
+        assertEquals("1.2", lastEntryAfterTheDeathOfC(), "a view");
+        assertEquals(A + "," + B + "," + C, machine.statistics().get("quorum.voters"));
     }
 
     /** C votes in the next epoch. If it has not begun that on disk, it needs the end of this log when it returns. */
     @Test
     void a_leader_whose_epoch_has_ended_keeps_a_dead_member() {
         lead();
-        String before = machine.statistics().get("quorum.voters");
 
         assertEquals(List.of(), machine.stop());
 
-        assertEquals(before, votersAfterTheDeathOfC());
+        assertEquals("1.1", lastEntryAfterTheDeathOfC());
     }
 
     private void lead() {
@@ -334,10 +335,10 @@ class DurableTest {
         assertEquals("1", machine.statistics().get("quorum.committed"));
     }
 
-    private String votersAfterTheDeathOfC() {
+    private String lastEntryAfterTheDeathOfC() {
         machine.crashed(C, now);
         end();
-        return machine.statistics().get("quorum.voters");
+        return machine.statistics().get("quorum.last");
     }
 
     private void restart() {
@@ -349,7 +350,7 @@ class DurableTest {
             machine.recovered(slab, 0, record.remaining());
             slab.release();
         }
-        machine.resume(new EpochStart(1, VIEW, 2, List.of(), false), now);
+        machine.resume(new EpochStart(1, VIEW, 2, List.of(), false, VoterSet.NONE), now);
         for (Member member : VIEW.members()) {
             machine.returned(member);
         }

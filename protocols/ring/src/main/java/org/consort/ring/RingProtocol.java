@@ -3,9 +3,11 @@ package org.consort.ring;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
@@ -210,6 +212,11 @@ final class RingProtocol implements Protocol {
             ring.close();
         }
         past.clear();
+    }
+
+    @Override
+    public Optional<MemberId> leader(View view) {
+        return Optional.ofNullable(ring).map(RingView::leader);
     }
 
     @Override

@@ -329,9 +329,13 @@ final class RingView {
         return Math.min(restless ? tickNanos : Long.MAX_VALUE, monitor.nextDeadlineNanos());
     }
 
+    MemberId leader() {
+        return topology.id(topology.sequencer());
+    }
+
     Map<String, String> statistics() {
         Map<String, String> all = new TreeMap<>();
-        all.put("ring.leader", topology.id(topology.sequencer()).toString());
+        all.put("ring.leader", leader().toString());
         all.put("ring.bypassed", String.valueOf(topology.size() - topology.length()));
         all.put("ring.bypassed.self", String.valueOf(topology.isSelfBypassed()));
         all.put("ring.resent.blocks", String.valueOf(successor.resentBlocks()));

@@ -58,8 +58,12 @@ final class RunningChecks {
             }
             for (Object each : all.get("groups") instanceof List<?> groups ? groups : List.of()) {
                 if (each instanceof Map<?, ?> group && !isWell(group)) {
-                    found.add(finding(
-                            "group '" + group.get("group") + "' is " + group.get("state") + ": " + group.get("why")));
+                    String what =
+                            "group '" + group.get("group") + "' is " + group.get("state") + ": " + group.get("why");
+                    found.add(
+                            List.of("VOTER_MISSING").equals(group.get("conditions"))
+                                    ? new Finding(what, "'consort voters list' shows which voters are missing")
+                                    : finding(what));
                 }
             }
         }
@@ -68,7 +72,8 @@ final class RunningChecks {
 
     /** A group that this node is in may still have a warning, for example that its disk fails. */
     private static boolean isWell(Map<?, ?> group) {
-        return "ACTIVE".equals(group.get("state")) && (group.get("why") == null || "".equals(group.get("why")));
+        return "ACTIVE".equals(group.get("state"))
+                && !(group.get("conditions") instanceof List<?> conditions && !conditions.isEmpty());
     }
 
     private static Finding finding(String what) {

@@ -17,6 +17,7 @@ final class CommandCatalogue {
     private static final String DEPLOY_OPTIONS = " [--dry-run] [--timeout SECONDS]";
     private static final String UPLOAD_OPTIONS = " [--where CONDITION] [--repository URL]" + DEPLOY_OPTIONS;
     private static final String DEPLOY = "progress=true&dryRun={--dry-run}&timeoutMillis={--timeout}";
+    private static final String VOTERS = "nodes: name role state disk";
     private static final String PROBLEMS = "problems: member problem";
     private static final String PLACE = "outcome epoch=receipt.epoch index=receipt.index";
 
@@ -48,6 +49,14 @@ final class CommandCatalogue {
                     "outcome epoch after=lastIndex",
                     """
                     {"protocol": "PROTOCOL", "transport": "--transport", "security": "--security", "settings": "KEY=VALUE"}"""),
+            new Command("voters list", "GET " + GROUP + "/voters", VOTERS),
+            new Command("voters add NAME", "POST " + GROUP + "/voters", VOTERS, "{\"add\": [\"NAME\"]}"),
+            new Command("voters remove NAME", "POST " + GROUP + "/voters", VOTERS, "{\"remove\": [\"NAME\"]}"),
+            new Command(
+                    "voters replace OLD [NEW]",
+                    "POST " + GROUP + "/voters",
+                    VOTERS,
+                    "{\"replace\": [\"OLD\", \"NEW\"]}"),
             new Command(
                     "db tables", "GET " + GROUP + "/tables", "tables: table=name revision rows bytes quota=quotaBytes"),
             new Command(

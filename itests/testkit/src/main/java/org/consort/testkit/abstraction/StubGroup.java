@@ -3,7 +3,10 @@ package org.consort.testkit.abstraction;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,6 +22,7 @@ import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.spi.ValueFuture;
 
 /** A group for state machines under test. It has no network and produces no events. */
@@ -80,6 +84,24 @@ public final class StubGroup implements Group {
     public CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack) {
         return ValueFuture.failed(
                 new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, "a group in which nothing happens"));
+    }
+
+    @Override
+    public Status status() {
+        return new Status(
+                state(),
+                Optional.of(view()),
+                Optional.of(view().oldest().id()),
+                List.of(),
+                List.of(),
+                false,
+                Duration.ofSeconds(2),
+                Duration.ZERO);
+    }
+
+    @Override
+    public CompletableFuture<List<VoterId>> changeVoters(Set<String> remove, Set<String> add) {
+        return ValueFuture.failed(new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, "this group is not durable"));
     }
 
     @Override

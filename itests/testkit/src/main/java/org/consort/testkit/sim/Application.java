@@ -1,5 +1,6 @@
 package org.consort.testkit.sim;
 
+import java.util.Map;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Outcome;
@@ -10,6 +11,9 @@ public interface Application {
 
     /** A node's process has started. It has not joined yet. */
     void started(Process process);
+
+    /** All nodes are in the group. The times of the schedule count from now. */
+    default void founded(VirtualClock clock) {}
 
     /** The disk of a node that does not run was replaced. */
     default void lostFiles(String node) {}
@@ -24,6 +28,11 @@ public interface Application {
 
     /** Called for each request of the schedule's load. */
     default void answered(Answer answer) {}
+
+    /** Whether the test chooses the voters of a durable group. If not, a simulated operator gives every member a vote. */
+    default boolean changesVoters() {
+        return false;
+    }
 
     /** All faults have ended. */
     default void healed() {}
@@ -54,6 +63,11 @@ public interface Application {
         /** The node's group. */
         public Group group() {
             return node.group();
+        }
+
+        /** Copies of the files in the node's log directory, by name. */
+        public Map<String, byte[]> files() {
+            return node.disk().content();
         }
 
         /** False once the process has died. */

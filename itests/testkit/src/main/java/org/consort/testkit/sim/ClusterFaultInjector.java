@@ -94,12 +94,10 @@ final class ClusterFaultInjector {
             sim.disk(f.who()).capacity(f.bytes());
         } else if (fault instanceof Fault.Kill f) {
             with(f.who(), node -> kill(node, f.power(), !f.power(), f.restartMillis()));
-            if (f.disk() == Fault.DiskFate.EMPTIED) {
-                sim.replaceFiles(f.who(), Optional.empty());
-            } else if (f.disk() == Fault.DiskFate.ZEROED) {
-                sim.disk(f.who()).zeroEnd();
-            }
+            damage(f.who(), f.disk(), Optional.empty());
             sim.doubtAll();
+        } else if (fault instanceof Fault.DiskImage f) {
+            sim.disk(f.who()).takeImage();
         } else if (fault instanceof Fault.DiskFull f) {
             sim.disk(f.who()).full(true);
             later(f.millis(), () -> sim.disk(f.who()).full(false));
@@ -163,11 +161,19 @@ final class ClusterFaultInjector {
         for (SimNode node : members.subList(0, (int) Math.max(0, most))) {
             String who = node.process().name();
             kill(node, !f.evident(), f.evident(), f.restartMillis());
-            if (f.disk() == Fault.DiskFate.EMPTIED) {
-                sim.replaceFiles(who, Optional.empty());
-            } else if (f.disk() == Fault.DiskFate.COPIED) {
-                sim.replaceFiles(who, Optional.of(members.get(members.size() - 1)));
-            }
+            damage(who, f.disk(), Optional.of(members.get(members.size() - 1)));
+        }
+    }
+
+    private void damage(String who, Fault.DiskFate fate, Optional<SimNode> other) {
+        switch (fate) {
+            case KEPT -> {}
+            case EMPTIED -> sim.replaceFiles(who, Optional.empty());
+            case COPIED -> sim.replaceFiles(who, Optional.of(other.orElseThrow()));
+            case ZEROED -> sim.disk(who).loseEnd(false);
+            case TRUNCATED -> sim.disk(who).loseEnd(true);
+            case FLIPPED -> sim.disk(who).flip();
+            case STALE -> sim.disk(who).restoreImage();
         }
     }
 

@@ -220,6 +220,7 @@ public final class ClusterSim {
             fail("the group was not founded: " + quiescence.standing());
             return result();
         }
+        application.founded(context.clock);
         long begin = context.clock.nowNanos();
         long end = begin + schedule.load().millis() * VirtualClock.MILLI;
         nodes.values().forEach(node -> {

@@ -19,7 +19,7 @@ public sealed interface Fault {
      * Bare machines ignore it.
      *
      * @param power true if the machine loses power, false if only the process is killed
-     * @param disk what happens to its disk: {@link DiskFate#KEPT} or {@link DiskFate#EMPTIED}
+     * @param disk what happens to its disk; not {@link DiskFate#COPIED}
      * @param restartMillis when the node restarts
      */
     record Kill(String who, boolean power, DiskFate disk, long restartMillis) implements Fault {}
@@ -112,9 +112,18 @@ public sealed interface Fault {
         EMPTIED,
         /** Its last log file is zeroed from a random byte on, although it was stable. */
         ZEROED,
+        /** Its last log file ends at a random byte, although it was stable. */
+        TRUNCATED,
+        /** A bit flips in data that was stable. */
+        FLIPPED,
+        /** It goes back to its last {@link DiskImage}, if there is one. */
+        STALE,
         /** Its content is replaced by a copy of another node's files. */
         COPIED
     }
+
+    /** Somebody takes an image of a node's disk, for {@link DiskFate#STALE}. */
+    record DiskImage(String who) implements Fault {}
 
     /** A node's disk is full for a time. */
     record DiskFull(String who, long millis) implements Fault {}

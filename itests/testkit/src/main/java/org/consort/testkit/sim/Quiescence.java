@@ -67,6 +67,11 @@ final class Quiescence {
         return view.size() == in.size()
                 && in.stream()
                         .allMatch(n -> n.open() == 0
+                                && !n.lacksVote()
+                                && n.group()
+                                        .status()
+                                        .voters()
+                                        .equals(in.get(0).group().status().voters())
                                 && view.contains(n.group().self())
                                 && n.group().view().equals(view)
                                 && n.recorder().state() == state);

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consort.host.runtime.Disk;
@@ -58,6 +60,7 @@ final class SimDisk implements Disk {
     private boolean full;
     private int failures;
     private boolean spoilt;
+    private Optional<Map<String, byte[]>> image = Optional.empty();
 
     /** @param directory has the real files that share this disk: spools and divergence files */
     SimDisk(SeededRandom random, Path directory) {
@@ -152,15 +155,36 @@ final class SimDisk implements Disk {
         }
     }
 
-    /** Zeroes the end of the last log file. */
-    void zeroEnd() {
+    /** Zeroes or cuts off the end of the last log file. */
+    void loseEnd(boolean isTruncated) {
         files.keySet().stream()
-                .filter(name -> name.endsWith(".log"))
+                .filter(name -> name.matches("[0-9-]+\\.log"))
                 .max(Comparator.naturalOrder())
                 .map(files::get)
-                .ifPresent(file -> Arrays.fill(
-                        file.bytes, (int) random.between(0, file.length >> random.below(6)), file.length, (byte) 0));
+                .ifPresent(file -> {
+                    int kept = (int) random.between(0, file.length >> random.below(6));
+                    Arrays.fill(file.bytes, kept, file.length, (byte) 0);
+                    if (isTruncated) {
+                        file.length = kept;
+                        file.stable = kept;
+                    }
+                });
         spoilt = true;
+    }
+
+    /** Copies of all files, by name. */
+    Map<String, byte[]> content() {
+        Map<String, byte[]> content = new TreeMap<>();
+        files.forEach((name, file) -> content.put(name, Arrays.copyOf(file.bytes, file.length)));
+        return content;
+    }
+
+    void takeImage() {
+        image = Optional.of(content());
+    }
+
+    void restoreImage() {
+        image.ifPresent(this::replace);
     }
 
     /** Flips a bit somewhere in what was stable long before; false if there is nothing to flip. */
@@ -187,11 +211,15 @@ final class SimDisk implements Disk {
 
     /** Somebody replaces the files by copies of those on another disk. */
     void copy(SimDisk other) {
+        replace(other.content());
+    }
+
+    private void replace(Map<String, byte[]> content) {
         wipe();
-        other.files.forEach((name, file) -> {
+        content.forEach((name, bytes) -> {
             File copy = new File();
-            copy.append(ByteBuffer.wrap(file.bytes, 0, file.length), file.length);
-            copy.stable = file.length;
+            copy.append(ByteBuffer.wrap(bytes), bytes.length);
+            copy.stable = bytes.length;
             files.put(name, copy);
         });
         spoilt = true;

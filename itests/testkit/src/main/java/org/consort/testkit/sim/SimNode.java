@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.GroupSettings;
@@ -16,6 +17,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.host.ConsortNode;
 import org.consort.host.security.SecurityLevel;
 import org.consort.testkit.check.Event;
@@ -23,6 +25,8 @@ import org.consort.testkit.check.SubmissionTag;
 
 /** A real node in a simulated process, with an application that submits. */
 final class SimNode {
+
+    private static final long OPERATOR_DELAY_NANOS = 100 * VirtualClock.MILLI;
 
     private final ClusterSim sim;
     private final SimProcess process;
@@ -36,6 +40,7 @@ final class SimNode {
     private long reads;
     private boolean silent;
     private boolean leaving;
+    private boolean isAskingForVote;
 
     SimNode(ClusterSim sim, String name) {
         this.sim = sim;
@@ -61,6 +66,10 @@ final class SimNode {
 
     SimProcess process() {
         return process;
+    }
+
+    SimDisk disk() {
+        return sim.disk(process.name());
     }
 
     Group group() {
@@ -165,6 +174,32 @@ final class SimNode {
             }
             known = group.self();
         }
+        askForVote();
+    }
+
+    /** Whether this node is a learner of a durable group, although the application wants every node to vote. */
+    boolean lacksVote() {
+        List<VoterId> voters = group.status().voters();
+        return !voters.isEmpty()
+                && isActive()
+                && !sim.application().changesVoters()
+                && group.view()
+                        .member(process.name())
+                        .filter(self -> !voters.contains(VoterId.of(self)))
+                        .isPresent();
+    }
+
+    /** Does what operations.md recommends for a new node, or one with a new disk. */
+    private void askForVote() {
+        if (isAskingForVote || !process.runs() || !lacksVote()) {
+            return;
+        }
+        isAskingForVote = true;
+        Set<String> self = Set.of(process.name());
+        process.simThread(() -> {}).postAfter(OPERATOR_DELAY_NANOS, () -> {
+            boolean replaces = group.status().voters().stream().anyMatch(voter -> self.contains(voter.name()));
+            Outcome.of(group.changeVoters(replaces ? self : Set.of(), self)).thenRun(() -> isAskingForVote = false);
+        });
     }
 
     MemberId self() {

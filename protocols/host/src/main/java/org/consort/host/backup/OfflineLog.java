@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Properties;
 import java.util.ServiceLoader;
 import org.consort.Delivery;
-import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.log.GroupSnapshot;
@@ -25,6 +24,7 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.UndeliveredTail;
+import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 
 /** Reads the log of a stopped node. Only the protocol can decode its records, so this resumes an instance that has no links and no disk. */
@@ -48,15 +48,16 @@ public final class OfflineLog {
         }
         EpochLogFiles files = logs.get(logs.size() - 1);
         GroupSnapshot.Head head = SnapshotFile.read(disk, files.snapshotFile(), GroupSnapshot::readHead);
-        Member self = head.view()
-                .member(owner.getProperty("node", ""))
-                .orElse(head.view().oldest());
+        // Nobody answers, so it does not matter for which voter the instance acts.
+        MemberId self = new MemberId("offline", 0);
         Deliveries deliveries = new Deliveries(head.lastIndex());
         Protocol machine = factory(head.stack().protocol())
-                .create(new Settings("the log", head.stack().settings()), self.id(), deliveries);
+                .create(new Settings("the log", head.stack().settings()), self, deliveries);
         try {
             files.replay(machine::recovered);
-            machine.resume(new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false), 0);
+            machine.resume(
+                    new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false, VoterSet.NONE),
+                    0);
         } catch (MalformedException e) {
             throw new IOException(
                     "the records in " + disk.where() + " can't be decoded: " + e.getMessage()

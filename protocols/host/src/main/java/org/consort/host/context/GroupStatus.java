@@ -1,15 +1,20 @@
 package org.consort.host.context;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
+import org.consort.Group.Condition;
 import org.consort.Group.State;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.host.metrics.BlockedClock;
 import org.consort.host.metrics.FlightRecorder;
 import org.consort.host.metrics.GroupCounters;
@@ -34,7 +39,16 @@ public final class GroupStatus {
     private static final long WARNING_PAUSE_NANOS = 60_000_000_000L;
 
     /** Both values change together. */
-    private record Status(State state, String why) {}
+    private record Status(State state, List<Condition> conditions) {
+
+        Status(State state, String why) {
+            this(state, why.isEmpty() ? List.of() : List.of(new Condition(Condition.Kind.UNAVAILABLE, why)));
+        }
+
+        String why() {
+            return conditions.isEmpty() ? "" : conditions.get(0).message();
+        }
+    }
 
     private final String name;
     private final Callbacks callbacks;
@@ -47,6 +61,8 @@ public final class GroupStatus {
     private volatile @Nullable MemberExecutor member;
     private volatile @Nullable View view;
     private volatile long epoch;
+    private volatile Optional<MemberId> leader = Optional.empty();
+    private volatile List<VoterId> voters = List.of();
     private volatile ProtocolStack stack;
     private volatile String transport;
     private volatile Map<String, String> protocolStatistics = Map.of();
@@ -88,6 +104,32 @@ public final class GroupStatus {
 
     public long epoch() {
         return epoch;
+    }
+
+    /** See {@link Group#status}. */
+    public Group.Status snapshot(boolean hasLastCopy, Duration suspicionTimeout, Duration threadSilence) {
+        Status now = status;
+        return new Group.Status(
+                now.state(),
+                view(),
+                leader.filter(known -> now.state() == State.ACTIVE),
+                voters,
+                now.conditions(),
+                hasLastCopy,
+                suspicionTimeout,
+                threadSilence);
+    }
+
+    public boolean has(Condition.Kind kind) {
+        return status.conditions().stream().anyMatch(condition -> condition.kind() == kind);
+    }
+
+    public void leader(Optional<MemberId> now) {
+        leader = now;
+    }
+
+    public void voters(List<VoterId> now) {
+        voters = now;
     }
 
     /** The stack as users name it. */
@@ -166,13 +208,25 @@ public final class GroupStatus {
         callbacks.execute(() -> listeners.view(next));
     }
 
+    /** This node is not active, for this reason. */
     public void state(State state, String why) {
+        state(new Status(state, why));
+    }
+
+    /** @param conditions the most urgent one first */
+    public void state(State state, List<Condition> conditions) {
+        state(new Status(state, conditions));
+    }
+
+    private void state(Status next) {
+        State state = next.state();
+        String why = next.why();
         State before = status.state();
         if (before == State.LEFT) {
             return;
         }
         boolean same = before == state && status.why().equals(why);
-        status = new Status(state, why);
+        status = next;
         MemberExecutor clock = member;
         if (clock != null) {
             blocked.setBlocked(state == State.BLOCKED, why, clock.nowNanos());

@@ -3,9 +3,10 @@ package org.consort.host.context;
 /**
  * How far a log on disk goes.
  *
+ * @param disk see {@link org.consort.VoterId#disk}
  * @param line see {@link org.consort.View#line}
  * @param timeline of its last committed entry
  * @param committedIndex of the last entry that this node knows to be committed
  * @param lastIndex of its last message. Other members may have committed and acknowledged it
  */
-public record LogExtent(long line, long timeline, long committedIndex, long lastIndex) {}
+public record LogExtent(long disk, long line, long timeline, long committedIndex, long lastIndex) {}

@@ -1,5 +1,6 @@
 package org.consort.host.context;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -7,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.VoterId;
 import org.consort.host.metrics.GroupCounters;
 import org.consort.host.modules.GroupModules;
 import org.consort.host.network.MemberExecutor;
@@ -66,7 +68,7 @@ public final class MemberContext {
     }
 
     private final GroupContext group;
-    private final Member introduction;
+    private volatile Member introduction;
     private final MemberExecutor executor;
     private final Lifecycle lifecycle;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -100,6 +102,18 @@ public final class MemberContext {
     /** This node's description of itself for other nodes. */
     public Member introduction() {
         return introduction;
+    }
+
+    /** The identity under which this member votes in a durable group. Known once the log was read. */
+    public VoterId voterId() {
+        return VoterId.of(introduction);
+    }
+
+    /** This node's disk has an identity already. Called before the node introduces itself to anybody. */
+    public void useDisk(long disk) {
+        Map<String, String> properties = new HashMap<>(introduction.properties());
+        properties.put(VoterId.DISK_PROPERTY, Long.toHexString(disk));
+        introduction = new Member(0, self(), introduction.addresses(), properties);
     }
 
     /** Monotonic time in nanoseconds. Any thread. */

@@ -394,7 +394,7 @@ public final class Seeds {
                     + " state have answered. If they never return, its status says what to do";
         }
         if (!unheard.isEmpty()) {
-            return "this node was in the group with " + String.join(", ", unheard)
+            return "this node waits for " + String.join(", ", unheard)
                     + ", which may still have the group's state: start them" + lastResort("they never return");
         }
         if (quorum > 0) {

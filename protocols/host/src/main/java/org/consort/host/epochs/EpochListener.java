@@ -12,6 +12,7 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 
 /** What a member's protocol machines report to it, and ask of it. */
@@ -24,6 +25,9 @@ public interface EpochListener {
 
     /** A view of the current epoch was installed. */
     void installed(View view);
+
+    /** See {@link ProtocolContext#voters}. */
+    default void votersChanged(VoterSet before, VoterSet now) {}
 
     /** This member was excluded from the group. */
     void excluded(String why);

@@ -20,6 +20,7 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,13 @@ public final class Epochs {
         public void install(View view) {
             if (!ended) {
                 listener.installed(view);
+            }
+        }
+
+        @Override
+        public void voters(VoterSet reported) {
+            if (!ended) {
+                setVoters(reported);
             }
         }
 
@@ -169,10 +177,24 @@ public final class Epochs {
     private final List<Epoch> retired = new ArrayList<>();
     private @Nullable Epoch current;
     private @Nullable Epoch prepared;
+    private VoterSet voters = VoterSet.NONE;
 
     public Epochs(MemberId self, EpochListener listener) {
         this.self = self;
         this.listener = listener;
+    }
+
+    /** The fixed voters after the last entry that was delivered. */
+    public VoterSet voters() {
+        return voters;
+    }
+
+    public void setVoters(VoterSet now) {
+        VoterSet before = voters;
+        voters = now;
+        if (!now.equals(before)) {
+            listener.votersChanged(before, now);
+        }
     }
 
     /** Starts this member's first machine. */
@@ -185,6 +207,9 @@ public final class Epochs {
     private void start(Epoch epoch, EpochStart epochStart, boolean continues, long nowNanos) {
         epoch.epochLog =
                 listener.openLog(epoch.stack, epoch.machine(), continues).orElse(null);
+        if (epoch.stack.isInMemory()) {
+            setVoters(VoterSet.NONE);
+        }
         epoch.machine().start(epochStart, nowNanos);
     }
 
@@ -242,7 +267,11 @@ public final class Epochs {
         Epoch next = prepared != null ? prepared : make(stack, old.number + 1, view);
         prepared = null;
         current = next;
-        start(next, new EpochStart(next.number, view, lastIndex + 1, pending, false), old.epochLog != null, nowNanos);
+        start(
+                next,
+                new EpochStart(next.number, view, lastIndex + 1, pending, false, voters),
+                old.epochLog != null,
+                nowNanos);
         pending.forEach(block -> block.slab().release());
     }
 

@@ -38,6 +38,7 @@ import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
+import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.transport.ChannelHandler;
 import org.jspecify.annotations.Nullable;
@@ -247,6 +248,28 @@ public final class Joiner {
 
     // ---- 3. transfer
 
+    /** The group is being recovered, and this node's log ends before that of another one begins: fetches that node's state. */
+    public void catchUp(MemberId from, long nowNanos) {
+        ByteWriter body = new ByteWriter();
+        ViewCodec.write(body, context.introduction());
+        if (sender.send(from, FrameKind.CATCH_UP, body, nowNanos)) {
+            recovery.beginCatchUp();
+            receiver = new StateReceiver(context, state, models, peers, sender, this, from);
+            context.explain("this node's log is too old to recover the group; waiting for the state of " + from);
+        }
+    }
+
+    boolean isCatchingUp() {
+        return recovery.isCatchingUp();
+    }
+
+    /** See {@link GroupRecovery#caughtUp}. */
+    void caughtUp(byte[] checkpoint) {
+        close();
+        search.restart(context.now());
+        recovery.caughtUp(checkpoint);
+    }
+
     /** The transfer of the group's state to this node, if a sponsor was found. */
     public Optional<StateReceiver> receiver() {
         return Optional.ofNullable(receiver);
@@ -261,7 +284,7 @@ public final class Joiner {
     Optional<String> adopt(GroupSnapshot.Head head) {
         return recovery.lineConflict(head.view().line())
                 .or(() -> state.adopt(head))
-                .or(state::otherTransport);
+                .or(() -> isCatchingUp() ? Optional.empty() : state.otherTransport());
     }
 
     /**
@@ -323,7 +346,7 @@ public final class Joiner {
         HostSettings.Found found = context.settings().found();
         String obstacle = whyMustNotFound();
         long retained = state.retained().rank();
-        boolean mayFound = search.seeds().mayFound(found, state.retained().mayHaveState(), retained);
+        boolean mayFound = search.seeds().mayFound(found, mustAnswer(), retained);
         if (mayFound && !recovery.hasLog() && obstacle.isEmpty()) {
             if (retained > 0) {
                 retainedRestart.restore();
@@ -343,6 +366,15 @@ public final class Joiner {
             context.explain(
                     obstacle.isEmpty() ? search.seeds().explain(found) + retainedRestart.adviceToForce() : obstacle);
         }
+    }
+
+    /** Any configured member of a durable group may have its log, although this node's disk is empty. */
+    private Set<String> mustAnswer() {
+        Set<String> names = state.retained().mayHaveState();
+        if (!state.stack().isInMemory()) {
+            names.addAll(context.settings().staticMembers());
+        }
+        return names;
     }
 
     /**
@@ -442,7 +474,9 @@ public final class Joiner {
             coming.close();
             if (state.retained().isResumed()) {
                 state.retained().retainAgain(state);
-            } else if (coming.hasState() && state.view().size() <= 2) {
+            } else if (coming.hasState()
+                    && state.view().size() <= 2
+                    && state.stack().isInMemory()) {
                 // This node may have the only remaining copy of the state.
                 state.retained().retain(state, state.view().line());
             }

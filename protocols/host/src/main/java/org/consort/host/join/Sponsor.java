@@ -207,6 +207,7 @@ public final class Sponsor implements MembershipListener {
         MemberId id = request.joiner().id();
         StateSender present = transfers.get(id);
         if (present != null
+                && !present.isCatchUp
                 && present.stream.confirmed() == 0
                 && !present.stream.isBroken()
                 && present.suits(request.position())) {
@@ -215,17 +216,35 @@ public final class Sponsor implements MembershipListener {
             return;
         }
         end(id);
+        begin(newTransfer(request.joiner(), nowNanos), request.position());
+    }
+
+    private StateSender newTransfer(Member to, long nowNanos) {
         StateSender outgoing = new StateSender(
                 context,
                 state,
                 sender,
                 this::wroteState,
-                request.joiner(),
+                to,
                 context.environment().random(),
-                breaks.getOrDefault(id.name(), 0),
+                breaks.getOrDefault(to.name(), 0),
                 nowNanos);
-        transfers.put(id, outgoing);
-        begin(outgoing, request.position());
+        transfers.put(to.id(), outgoing);
+        return outgoing;
+    }
+
+    /** A node that recovers the group with this one asks for a snapshot. If there is no transfer, its first credit tells it so. */
+    public void onCatchUp(MemberId from, Member who, long nowNanos) {
+        if (!who.id().equals(from)) {
+            throw new MalformedException(from + " asks for " + who.id());
+        }
+        end(from);
+        recovery.recoveredLog().filter(log -> transfers.size() < TRANSFER_LIMIT).ifPresent(log -> {
+            StateSender outgoing = newTransfer(who, nowNanos);
+            outgoing.isCatchUp = true;
+            outgoing.stream.appendCheckpoint(log.checkpointRecord());
+            begin(outgoing, LogPosition.NONE);
+        });
     }
 
     /** Sends the entries after the joiner's position if that is possible, and otherwise the whole state. */
@@ -257,7 +276,11 @@ public final class Sponsor implements MembershipListener {
         StateSender outgoing = transferOf(from, transfer, nowNanos);
         if (outgoing != null && outgoing.transfer == transfer) {
             outgoing.credit(credit, nowNanos);
-            if (!outgoing.isRecorded && outgoing.hasSentState()) {
+            if (outgoing.isCatchUp) {
+                if (outgoing.stream.isWritten() && outgoing.stream.confirmed() == outgoing.stream.end()) {
+                    end(from);
+                }
+            } else if (!outgoing.isRecorded && outgoing.hasSentState()) {
                 outgoing.isRecorded = true;
                 // If this member fails now, the joiner may be the only one that has the state.
                 crashReports.recordJoiner(outgoing.joiner);
@@ -370,7 +393,9 @@ public final class Sponsor implements MembershipListener {
     private void wroteState(String why) {
         failure = why.isEmpty() ? "" : context.self().name() + " can't send the group's state to joiners: " + why;
         failureEndNanos = context.now() + FAILURE_NANOS;
-        context.statusChanged();
+        if (context.phase() == Phase.MEMBER) {
+            context.statusChanged();
+        }
     }
 
     /** Why no node can join through this member; empty if nodes can. */
@@ -398,7 +423,7 @@ public final class Sponsor implements MembershipListener {
                     || outgoing.admitted && !state.view().contains(id)) {
                 LOG.info("group={} joiner={} transfer={}", context.name(), id, gone ? "given-up" : "broken");
                 countRestart(id, outgoing);
-                if (!outgoing.admitted && !state.view().contains(id)) {
+                if (!outgoing.admitted && !outgoing.isCatchUp && !state.view().contains(id)) {
                     crashReports.forget(id);
                 }
                 end(id);
@@ -411,6 +436,7 @@ public final class Sponsor implements MembershipListener {
     /** How many bytes per second each member may write, so that all joiners catch up. Called once for each tick. */
     public long writeLimit(long nowNanos) {
         return transfers.values().stream()
+                .filter(outgoing -> !outgoing.isCatchUp)
                 .mapToLong(outgoing -> outgoing.writeLimit(nowNanos))
                 .min()
                 .orElse(JoinThrottle.UNLIMITED);

@@ -35,6 +35,7 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -301,7 +302,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
      * node is a member. But the group does not wait for a joiner that it may have admitted already.
      */
     private boolean waitsForCallbacks() {
-        return !saidReady && callbacks.lag();
+        return !saidReady && !joiner.isCatchingUp() && callbacks.lag();
     }
 
     private void callbacksDone() {
@@ -335,6 +336,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             } else {
                 state.replay(view);
             }
+        } else if (record.kind() == LogTail.CHECKPOINT && joiner.isCatchingUp()) {
+            joiner.caughtUp(ByteReader.of(body).getRest(ProtocolContext.FRAME_LIMIT_BYTES));
         } else if (record.kind() == LogTail.POSITION && body.remaining() == 2 * Long.BYTES) {
             checkPosition(body.getLong(), body.getLong());
         } else {
@@ -386,6 +389,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             context.explain("catching up with the group: waiting for the application's callbacks on this node");
         } else if (head.isPresent()
                 && from != null
+                && !joiner.isCatchingUp()
                 && state.view().member(context.self().name()).isEmpty()) {
             // This node's own state has a view with its earlier incarnation, until the missed entries are applied.
             approach(from, nowNanos);

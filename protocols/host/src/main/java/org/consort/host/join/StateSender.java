@@ -50,6 +50,9 @@ final class StateSender {
     final ChunkSender stream;
     long heardNanos;
     boolean admitted;
+
+    /** Whether the receiver recovers the group with this node, and is not about to join. */
+    boolean isCatchUp;
     /** Whether this node will remember after a crash that the joiner may have the group's state. */
     boolean isRecorded;
 
@@ -202,7 +205,7 @@ final class StateSender {
     }
 
     void block(Block block) {
-        if (!admitted && block.level() == Delivery.ATOMIC) {
+        if (!admitted && !isCatchUp && block.level() == Delivery.ATOMIC) {
             stream.append(block);
             throttle.wrote(block.origin(), context.now());
         }
@@ -210,7 +213,7 @@ final class StateSender {
 
     /** The view that includes the joiner is the last record that it gets from its sponsor. */
     void view(View view, byte[] bytes) {
-        if (!admitted) {
+        if (!admitted && !isCatchUp) {
             stream.append(bytes);
             admitted = view.contains(joiner.id());
         }

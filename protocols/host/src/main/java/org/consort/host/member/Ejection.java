@@ -1,5 +1,6 @@
 package org.consort.host.member;
 
+import java.util.List;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome.Reason;
@@ -116,9 +117,12 @@ final class Ejection {
 
     private void stay() {
         String explained = context.ejection() + "; but it stays, since no other member has the group's state";
-        if (!context.status().stateDetail().equals(explained)) {
+        if (!context.status().has(Group.Condition.Kind.STATE_DISTRUSTED)) {
             LOG.error("CONSORT-H203 group={} member={} {}", context.name(), context.self(), explained);
-            context.status().state(Group.State.ACTIVE, explained);
+            context.status()
+                    .state(
+                            Group.State.ACTIVE,
+                            List.of(new Group.Condition(Group.Condition.Kind.STATE_DISTRUSTED, explained)));
         }
     }
 }

@@ -1,11 +1,13 @@
 package org.consort.host.member;
 
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consort.Delivery;
@@ -19,6 +21,7 @@ import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.host.backup.LiveBackup;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.HostSettings;
@@ -40,6 +43,7 @@ import org.consort.host.log.LogApplier;
 import org.consort.host.membership.CrashReports;
 import org.consort.host.membership.Heartbeats;
 import org.consort.host.membership.Membership;
+import org.consort.host.membership.VoterChanges;
 import org.consort.host.merge.DivergenceRecorder;
 import org.consort.host.merge.PartitionMerge;
 import org.consort.host.metrics.PauseMeter;
@@ -81,12 +85,14 @@ import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
 import org.consort.host.wire.MemberReport;
+import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.slf4j.Logger;
@@ -167,6 +173,7 @@ public final class LocalMember {
     private final Sponsor sponsor;
     private final PartitionMerge merge;
     private final DivergenceRecorder divergenceRecorder;
+    private final VoterChanges voterChanges;
     private final StackChange stackChange;
     private final ForcedStackChange forcedChange;
     private final ModelBundleUpdates modelUpdates;
@@ -248,7 +255,8 @@ public final class LocalMember {
         merge = new PartitionMerge(context, state, peers, sender, paths, heartbeats, detector, search);
         divergenceRecorder = new DivergenceRecorder(context, state, peers, divergence);
 
-        // Changes of the stack and of its bundles.
+        // Changes of the voters, of the stack and of its bundles.
+        voterChanges = new VoterChanges(context, state, peers, sender);
         stackChange = new StackChange(
                 context, state, membership, epochs, paths, submissions, orderingWatchdog, pauses, silence);
         forcedChange = new ForcedStackChange(
@@ -309,8 +317,13 @@ public final class LocalMember {
         frames.fromAnyNode(FrameKind.ENDED, f -> joiner.receiverFrom(f.from()).ifPresent(r -> r.ended(f.body())));
         frames.fromPeer(FrameKind.CREDIT, (from, in, now) -> sponsor.credit(from.id, in, now));
         frames.fromPeer(FrameKind.READY, (from, in, now) -> sponsor.ready(from.id, in, now));
-        frames.fromAnyNode(
-                FrameKind.RECOVERY_ANNOUNCEMENT, f -> recovery.heard(f.from(), f.path(), f.body(), f.nowNanos()));
+        frames.fromAnyNode(FrameKind.RECOVERY_ANNOUNCEMENT, f -> {
+            if (recovery.heard(f.from(), f.path(), f.body(), f.nowNanos())) {
+                joiner.catchUp(f.from(), f.nowNanos());
+            }
+        });
+        frames.fromPeer(
+                FrameKind.CATCH_UP, (from, in, now) -> sponsor.onCatchUp(from.id, ViewCodec.readMember(in), now));
         frames.fromAnyNode(FrameKind.CRASH_REPORT, f -> crashReports.heard(f.from(), f.body(), f.nowNanos()));
     }
 
@@ -325,6 +338,7 @@ public final class LocalMember {
         frames.fromPeer(FrameKind.THROTTLE, backpressure::writesLimited);
         frames.fromPeer(FrameKind.MEMBER_REPORT, (from, in, now) -> statistics.heard(from, MemberReport.read(in), now));
         frames.fromPeer(FrameKind.FAILURE, (from, in, now) -> statistics.heardFailure(from, in.getText()));
+        frames.fromPeer(FrameKind.VOTERS, voterChanges::heard);
         frames.fromPeer(FrameKind.FORCE, (from, in, now) -> forcedChange.heard(from, ForceFrame.read(in)));
         frames.fromPeer(FrameKind.YIELD_ASK, (from, in, now) -> merge.onYieldRequest(from, Heartbeat.read(in), now));
         frames.fromPeer(FrameKind.YIELD_GRANT, merge::onYieldGrant);
@@ -402,6 +416,10 @@ public final class LocalMember {
         forcedChange.begin(wanted, how, outcome);
     }
 
+    public void changeVoters(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
+        voterChanges.begin(remove, add, outcome);
+    }
+
     public void changeSeeds(List<String> seeds) {
         search.discovery().changeSeeds(seeds);
     }
@@ -420,13 +438,23 @@ public final class LocalMember {
         return remainingCopies;
     }
 
+    /** Any thread. */
+    public boolean hasLastCopy() {
+        return statistics.hasLastCopy();
+    }
+
+    /** Any thread. */
+    public Duration threadSilence() {
+        return Duration.ofNanos(context.now() - dutyCycle.tickedNanos());
+    }
+
     /** Adds this member's statistics, by name. Any thread. */
     public void describe(Map<String, String> into) {
         into.put("inbox.bytes", String.valueOf(submissions.usedBytes()));
         into.put("inbox.entries", String.valueOf(submissions.waitingEntries()));
         into.put("inbox.busy", String.valueOf(submissions.busyCount()));
         into.put("inbox.waits.ms", String.valueOf(submissions.waitsNanos() / 1_000_000));
-        into.put("thread.silent.ms", String.valueOf((context.now() - dutyCycle.tickedNanos()) / 1_000_000));
+        into.put("thread.silent.ms", String.valueOf(threadSilence().toMillis()));
         into.put("epochs.retired", String.valueOf(epochs.retired()));
         into.put("wire.protocols", String.join(" ", context.group().protocolVersions()));
         into.put("wire.models", String.join(" ", models.versions()));
@@ -553,7 +581,7 @@ public final class LocalMember {
         @Override
         public void endBurst(long now) {
             do {
-                recovery.advance(now);
+                recovery.advance();
                 stackChange.advance(now);
                 stackChange.sendAnswer();
                 driver.reportPeers(now);
@@ -611,6 +639,7 @@ public final class LocalMember {
             crashReports.tick(now);
             forcedChange.tick(now);
             if (context.phase() == Phase.JOINING) {
+                sponsor.tick(now);
                 joiner.tick(now);
             }
             if (context.phase() == Phase.MEMBER) {
@@ -621,6 +650,7 @@ public final class LocalMember {
                 trimRecentLog(now);
                 merge.tick(now);
                 votes.tick();
+                voterChanges.tick(now);
                 cleanup.tick();
                 protocolUpdate.tick(now);
                 transportUpdate.tick();
@@ -720,6 +750,18 @@ public final class LocalMember {
         @Override
         public void installed(View view) {
             membership.install(view);
+        }
+
+        @Override
+        public void votersChanged(VoterSet before, VoterSet now) {
+            reporter.checkVoters();
+            if (context.phase() == Phase.MEMBER
+                    && !before.ids().isEmpty()
+                    && !before.ids().equals(now.ids())) {
+                LOG.info("group={} voters={} previous={}", context.name(), now.ids(), before.ids());
+                // If the log lost its end, it must not go back to voters that this node could outvote alone.
+                storage.requestSnapshot();
+            }
         }
 
         @Override

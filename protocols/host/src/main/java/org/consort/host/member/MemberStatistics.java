@@ -51,6 +51,7 @@ final class MemberStatistics implements MembershipListener {
     private final Map<MemberId, Heard> heard = new HashMap<>();
     private final Map<MemberId, String> gone = new LinkedHashMap<>();
     private volatile Map<String, String> shown = Map.of();
+    private volatile boolean hasLastCopy;
     private long windowBytes;
     private long nextStatisticsNanos;
 
@@ -85,6 +86,7 @@ final class MemberStatistics implements MembershipListener {
 
     /** Called at every tick. Publishes the statistics once a second, and when the response timeout has risen. */
     void tick(long now) {
+        context.status().leader(epochs.protocol().flatMap(protocol -> protocol.leader(state.view())));
         Environment environment = context.environment();
         boolean raised = response.tick(now, environment.collectionNanos(), environment.processorNanos());
         if (raised || now >= nextStatisticsNanos) {
@@ -187,7 +189,7 @@ final class MemberStatistics implements MembershipListener {
             put(all, peer, heard.get(peer.id), ahead);
         }
         all.put("response.timeout.ms", String.valueOf(response.ownNanos() / 1_000_000));
-        all.put("last.copy", String.valueOf(state.hasLastCopy()));
+        hasLastCopy = state.hasLastCopy();
         shown = all;
     }
 
@@ -234,5 +236,10 @@ final class MemberStatistics implements MembershipListener {
     /** Any thread. */
     void describe(Map<String, String> into) {
         into.putAll(shown);
+    }
+
+    /** Any thread. */
+    boolean hasLastCopy() {
+        return hasLastCopy;
     }
 }

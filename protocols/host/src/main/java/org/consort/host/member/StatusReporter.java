@@ -1,8 +1,12 @@
 package org.consort.host.member;
 
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Group.Condition;
+import org.consort.Group.Condition.Kind;
 import org.consort.View;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.MemberContext;
@@ -15,6 +19,7 @@ import org.consort.host.ordering.OrderingWatchdog;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
+import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +41,7 @@ final class StatusReporter implements MembershipListener {
     private final CrashReports crashReports;
     private final RemainingCopies remainingCopies;
     private String policyWarning = "";
+    private String voterWarning = "";
 
     StatusReporter(
             MemberContext context,
@@ -61,22 +67,60 @@ final class StatusReporter implements MembershipListener {
     @Override
     public void joined(View view, Arrival how) {
         context.notes().wasWith(List.of());
+        context.status().voters(state.voters().ids());
+        context.status().leader(state.protocol().leader(view));
         context.status()
                 .entered(
                         view,
                         state.namedStack(),
                         state.epoch(),
                         state.protocol().statistics());
-        policyWarning = context.settings().policyWarning(view);
+        // Only the founder of a durable group uses the names in its policy.
+        policyWarning = state.isDurable() && view.policy() == context.settings().policy()
+                ? ""
+                : context.settings().policyWarning(view);
         if (!policyWarning.isEmpty()) {
             LOG.warn("CONSORT-H117 group={} member={} {}", context.name(), context.self(), policyWarning);
-            context.status().state(Group.State.ACTIVE, policyWarning);
+            report();
         }
+        checkVoters();
+    }
+
+    /** Called when the voters or the view have changed. */
+    void checkVoters() {
+        context.status().voters(state.voters().ids());
+        if (context.status().state() != Group.State.JOINING) {
+            String before = voterWarning;
+            voterWarning = voterWarning(state.voters(), state.view());
+            if (!voterWarning.equals(before)) {
+                report();
+            }
+        }
+    }
+
+    private static String voterWarning(VoterSet voters, View view) {
+        Set<String> missing = new TreeSet<>(voters.isOpen() ? view.quorumOf() : List.of());
+        missing.removeIf(name -> view.member(name).isPresent());
+        voters.ids().stream()
+                .filter(voter -> voter.memberOf(view).isEmpty())
+                .forEach(voter -> missing.add(voter.name()));
+        if (missing.isEmpty()) {
+            return "";
+        }
+        String advice = missing.stream()
+                .filter(name -> view.member(name).isPresent())
+                .findFirst()
+                .map(name -> name + " runs with another disk. If the old one is lost, run 'consort voters replace "
+                        + name + "'")
+                .orElse("Start the missing nodes, or see docs/voters.md");
+        return "missing voters: " + String.join(", ", missing) + ". Further failures that the group can bear: "
+                + view.failureTolerance(voters.ids()) + ". " + advice;
     }
 
     @Override
     public void viewInstalled(View view, View before, List<String> lost) {
         context.status().installed(view);
+        checkVoters();
     }
 
     @Override
@@ -106,20 +150,24 @@ final class StatusReporter implements MembershipListener {
         String stalled = state.stalled();
         String trouble = storage.warning();
         String stopped = orderingWatchdog.warning();
+        String blocked = "";
         if (!stalled.isEmpty()) {
-            context.status().state(Group.State.BLOCKED, stalled + (trouble.isEmpty() ? advice() : ". " + trouble));
+            blocked = stalled + (trouble.isEmpty() ? advice() : ". " + trouble);
         } else if (!stopped.isEmpty()) {
-            context.status().state(Group.State.BLOCKED, firstOf(trouble, stopped));
-        } else {
-            String warning = firstOf(
-                    trouble,
-                    storage.quarantineWarning(),
-                    merge.warning(),
-                    sponsor.warning(),
-                    backpressure.warning(),
-                    policyWarning);
-            context.status().state(Group.State.ACTIVE, warning);
+            blocked = trouble.isEmpty() ? stopped + (voterWarning.isEmpty() ? "" : "; " + voterWarning) : trouble;
         }
+        List<Condition> conditions = Stream.of(
+                        new Condition(Kind.UNAVAILABLE, blocked),
+                        new Condition(Kind.DISK_FAILING, trouble),
+                        new Condition(Kind.LOG_QUARANTINED, storage.quarantineWarning()),
+                        new Condition(Kind.OTHER_GROUP, merge.warning()),
+                        new Condition(Kind.TRANSFER_FAILING, sponsor.warning()),
+                        new Condition(Kind.SLOW_CALLBACKS, backpressure.warning()),
+                        new Condition(Kind.POLICY_DIFFERS, policyWarning),
+                        new Condition(Kind.VOTER_MISSING, voterWarning))
+                .filter(condition -> !condition.message().isEmpty())
+                .toList();
+        context.status().state(blocked.isEmpty() ? Group.State.ACTIVE : Group.State.BLOCKED, conditions);
     }
 
     /** What an operator can do about a stall, to be appended to its reason; empty if there is nothing. */
@@ -134,9 +182,5 @@ final class StatusReporter implements MembershipListener {
         return ". " + crashReports.missingReports()
                 + new ForceAdvice(context.name(), state.namedStack())
                         .text(remainingCopies.withoutFiles(), remainingCopies.unheard());
-    }
-
-    private static String firstOf(String... warnings) {
-        return Stream.of(warnings).filter(text -> !text.isEmpty()).findFirst().orElse("");
     }
 }

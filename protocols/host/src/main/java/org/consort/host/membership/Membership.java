@@ -153,7 +153,7 @@ public final class Membership {
         peers.all().forEach(Peer::resetReported);
         epochs.begin(
                 state.stack(),
-                new EpochStart(epoch, view, view.index() + 1, List.of(), how == Arrival.ADMITTED),
+                new EpochStart(epoch, view, view.index() + 1, List.of(), how == Arrival.ADMITTED, epochs.voters()),
                 context.now());
         submissions.open();
         LOG.info("group={} view={} members={} state=active", context.name(), view.number(), view.members());

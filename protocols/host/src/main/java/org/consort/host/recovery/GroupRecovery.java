@@ -1,5 +1,6 @@
 package org.consort.host.recovery;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,9 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.Protocol;
+import org.consort.spi.protocol.RecoveredLog;
 import org.consort.spi.protocol.UndeliveredTail;
+import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +72,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         READING,
         /** The recovered machines run, and look for those of the other members. */
         SEEKING,
+        /** The machines are closed, and another node sends a snapshot that replaces the log. */
+        CATCHING_UP,
         /** The group runs again. The old machines serve members that have yet to see that. */
         SERVING
     }
@@ -80,6 +85,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
      * @param changed true if the stack was changed, false if the epoch was recovered
      */
     private record Ending(View view, boolean changed) {}
+
+    /** What is left of a log that a snapshot replaces. */
+    private record ReplacedLog(LogExtent extent, long epoch, byte[] vote) {}
 
     private final MemberContext context;
     private final GroupState state;
@@ -103,6 +111,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private Optional<ProtocolStack> durableStack = Optional.empty();
 
     private long waitsSinceNanos = Long.MAX_VALUE;
+    private Optional<ReplacedLog> replacedLog = Optional.empty();
+    private long behindSinceNanos = Long.MAX_VALUE;
+    private boolean isRecoveredElsewhere;
     private long line;
     private long nextSayNanos = Long.MIN_VALUE;
 
@@ -136,6 +147,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     public void begin() {
         ignoredLog = context.notes().takeIgnoredLog();
         line = ignoredLog.map(LogExtent::line).orElse(0L);
+        ignoredLog.ifPresent(log -> context.useDisk(log.disk()));
         if (ignoredLog.isEmpty()) {
             step = Step.READING;
             // After all that the previous incarnation has yet to write: snapshots on one executor, and
@@ -188,19 +200,14 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     private void resume(LogReader.Found found, boolean isPresent) {
         GroupSnapshot.Head head = found.head();
-        Optional<Member> self = RecoveringEpoch.memberIn(head.view(), context.self());
-        ResolvedStack stack = state.stackOf(head.stack()).orElseThrow();
-        if (self.isEmpty()) {
-            throw new IllegalStateException("a log of a group that this node was not in: " + head.view());
-        }
-        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, head.epoch());
-        Protocol machine = stack.factory().create(stack.settings(), self.get().id(), recovering);
-        recovering.setMachine(machine);
+        RecoveringEpoch recovering =
+                create(head.epoch(), state.stackOf(head.stack()).orElseThrow());
+        Protocol machine = recovering.machine();
         recovering.setLog(storage.reopen(found.files(), machine, isPresent));
-        recoveringEpochs.add(recovering);
         found.files().replay(machine::recovered);
         machine.resume(
-                new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false), context.now());
+                new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false, VoterSet.NONE),
+                context.now());
         if (!isPresent) {
             machine.stop().forEach(block -> block.slab().release());
         }
@@ -208,6 +215,14 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         head.view().members().stream()
                 .flatMap(member -> TransportAddress.of(member).stream())
                 .forEach(address -> search.learn(address.seenFrom(state.mainPath().transport)));
+    }
+
+    private RecoveringEpoch create(long epoch, ResolvedStack stack) {
+        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, epoch);
+        MemberId voter = new MemberId(context.self().name(), context.voterId().disk());
+        recovering.setMachine(stack.factory().create(stack.settings(), voter, recovering));
+        recoveringEpochs.add(recovering);
+        return recovering;
     }
 
     // ---- 4. find the other nodes
@@ -218,10 +233,11 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             explain();
         }
         transport.tick(nowNanos);
+        trigger.tick(nowNanos);
         if (ignoredLog.isPresent() && context.phase() == Phase.JOINING) {
             rereadLogIfNotAdmitted(nowNanos, readySinceNanos);
         }
-        if (!recoveringEpochs.isEmpty() && nowNanos >= nextSayNanos) {
+        if ((!recoveringEpochs.isEmpty() || hasLog()) && nowNanos >= nextSayNanos) {
             nextSayNanos = nowNanos + retryNanos;
             announce(nowNanos);
         }
@@ -230,7 +246,13 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private void announce(long nowNanos) {
         List<Long> epochs =
                 recoveringEpochs.stream().map(RecoveringEpoch::epoch).toList();
-        ByteWriter body = new RecoveryAnnouncement(context.introduction(), epochs).write(new ByteWriter());
+        ByteWriter body = new RecoveryAnnouncement(
+                        context.introduction(),
+                        epochs,
+                        line,
+                        state.lineage().timeline(),
+                        recoveredLog().map(RecoveredLog::base))
+                .write(new ByteWriter());
         for (Peer peer : peers.all()) {
             if (peer.outUp) {
                 sender.send(peer.id, FrameKind.RECOVERY_ANNOUNCEMENT, body, nowNanos);
@@ -238,16 +260,17 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         }
     }
 
-    /** A process announces that it has the log of its member. */
-    public void heard(MemberId from, NetworkPath path, ByteReader in, long nowNanos) {
+    /** A process announces that it has a log. Returns true if this node has to {@linkplain #beginCatchUp catch up} from there. */
+    public boolean heard(MemberId from, NetworkPath path, ByteReader in, long nowNanos) {
         RecoveryAnnouncement announcement = RecoveryAnnouncement.read(in);
         Member is = announcement.who();
         if (!is.id().equals(from)) {
             throw new MalformedException("a recovery announcement of " + is.id() + " sent by " + from);
         }
         trigger.met(is, nowNanos);
+        isRecoveredElsewhere |= announcement.base().isPresent();
         if (recoveringEpochs.isEmpty()) {
-            return;
+            return false;
         }
         peers.lease(
                 from,
@@ -257,11 +280,75 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         if (step == Step.SEEKING) {
             transport.follow(is, announcement.newest());
         }
+        // After a disk has gone back in time, one epoch can have two histories.
+        boolean isForked = step == Step.SEEKING
+                && announcement.newest() == state.epoch()
+                && announcement.base().isPresent()
+                && announcement.timeline() != state.lineage().timeline();
         for (RecoveringEpoch recovering : recoveringEpochs) {
-            if (announcement.epochs().contains(recovering.epoch())) {
+            if (announcement.epochs().contains(recovering.epoch()) && !isForked) {
                 recovering.returned(is, nowNanos);
             }
         }
+        return !isForked && isBehind(announcement, nowNanos);
+    }
+
+    /** Whether this node has lacked the beginning of another node's log for a while. Until then, a third one may send the missing entries. */
+    private boolean isBehind(RecoveryAnnouncement other, long nowNanos) {
+        Optional<RecoveredLog> own = recoveredLog();
+        if (own.isEmpty()
+                || other.base().isEmpty()
+                || other.line() != line
+                || other.newest() < state.epoch()
+                || other.newest() == state.epoch()
+                        && own.get().reaches(other.base().get())) {
+            return false;
+        }
+        behindSinceNanos = Math.min(behindSinceNanos, nowNanos);
+        return nowNanos - behindSinceNanos > context.settings().timing().suspicionNanos() / 2;
+    }
+
+    /** The log of the newest epoch, if this node can send or receive a snapshot of it now. */
+    public Optional<RecoveredLog> recoveredLog() {
+        return isSeeking()
+                        && durableStack.isEmpty()
+                        && state.missingModel().isEmpty()
+                        && last().epoch() == state.epoch()
+                ? last().machine().recoveredLog()
+                : Optional.empty();
+    }
+
+    /** Stops voting and acknowledging until {@link #caughtUp}. If that never comes, the next incarnation reads the log again. */
+    public void beginCatchUp() {
+        byte[] vote = recoveredLog().orElseThrow().voteRecord();
+        last().machine().deliverCommitted();
+        replacedLog = Optional.of(new ReplacedLog(extent(), state.epoch(), vote));
+        ending = Optional.empty();
+        durableStack = Optional.empty();
+        step = Step.CATCHING_UP;
+        storage.end();
+        close();
+    }
+
+    /** The models have another node's state, to which this record of the protocol belongs. The old log stays until the new one is stable. */
+    public void caughtUp(byte[] checkpoint) {
+        ReplacedLog old = replacedLog.orElseThrow();
+        LOG.info(
+                "group={} member={} log=caught-up epoch={} index={}",
+                context.name(),
+                context.self(),
+                state.epoch(),
+                state.lastIndex());
+        if (!isSuperseded(old.extent())) {
+            preserve(old.extent());
+        }
+        step = Step.SEEKING;
+        beginLog(old.epoch() == state.epoch() ? List.of(checkpoint, old.vote()) : List.of(checkpoint));
+        storage.leaveOlder();
+    }
+
+    public boolean isCatchingUp() {
+        return step == Step.CATCHING_UP;
     }
 
     private void explain() {
@@ -307,7 +394,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     public void deadline(long nowNanos) {
-        trigger.check();
+
         for (int i = 0; i < recoveringEpochs.size(); i++) {
             recoveringEpochs.get(i).deadline(nowNanos);
         }
@@ -342,12 +429,15 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     }
 
     @Override
-    public void excluded(RecoveringEpoch by, String why) {
-        if (ending.isPresent()) {
-            return;
+    public void voters(VoterSet voters) {
+        if (ending.isEmpty()) {
+            state.replay(voters);
         }
-        // The group is running, or other nodes have its log: this node must not found another.
-        rejoin("the log of this node's earlier incarnation ends without it: " + why);
+    }
+
+    @Override
+    public void overwrites(boolean areCommitted) {
+        storage.preserve(line, areCommitted);
     }
 
     @Override
@@ -365,7 +455,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     // ---- 6. continue in a new epoch
 
     /** Continues with the next epoch if the current one has ended. Returns true if it did. */
-    public boolean advance(long nowNanos) {
+    public boolean advance() {
         if (ending.isEmpty()) {
             return false;
         }
@@ -381,34 +471,36 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             // The group may have ordered entries since, or may still be running.
             LOG.info("group={} member={} log=ends stack=\"{}\"", context.name(), context.self(), state.namedStack());
         } else if (changed) {
-            recoverNextEpoch(next, nowNanos);
+            beginLog(List.of());
         } else if (next.contains(context.self())) {
             step = Step.SERVING;
             LOG.info("group={} member={} log=resumed epoch={}", context.name(), context.self(), state.epoch());
             membership.resume(next);
-        } else if (RecoveringEpoch.memberIn(next, context.self()).isPresent()) {
-            state.replay(next);
-            recoverNextEpoch(next, nowNanos);
         } else {
-            excluded(last(), "the others continued without this node");
+            state.replay(next);
+            beginLog(List.of());
         }
         return true;
     }
 
-    /** The next epoch began, or was to begin, with an earlier incarnation of this node's member. So it has to be ended, too. */
-    private void recoverNextEpoch(View view, long nowNanos) {
-        long epoch = state.epoch();
+    /**
+     * Recovers the present epoch, which began without this incarnation, and of which this node has no log yet.
+     *
+     * @param records none if this node has followed the previous epoch to its end
+     */
+    private void beginLog(List<byte[]> records) {
         ResolvedStack stack = state.stack();
-        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, epoch);
-        MemberId was =
-                RecoveringEpoch.memberIn(view, context.self()).orElseThrow().id();
-        Protocol machine = stack.factory().create(stack.settings(), was, recovering);
-        recovering.setMachine(machine);
-        storage.open(stack.factory(), stack.settings(), machine, true).ifPresent(recovering::setLog);
-        recoveringEpochs.add(recovering);
-        machine.resume(new EpochStart(epoch, view, state.lastIndex() + 1, List.of(), false), nowNanos);
+        RecoveringEpoch recovering = create(state.epoch(), stack);
+        Protocol machine = recovering.machine();
+        storage.open(stack.factory(), stack.settings(), machine, records.isEmpty())
+                .ifPresent(recovering::setLog);
+        records.forEach(record -> machine.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
+        machine.resume(
+                new EpochStart(state.epoch(), state.view(), state.lastIndex() + 1, List.of(), false, state.voters()),
+                context.now());
         recovering.returned(context.introduction(), context.now());
-        nextSayNanos = nowNanos;
+        nextSayNanos = context.now();
+        behindSinceNanos = Long.MAX_VALUE;
     }
 
     /** Every member of the view has durably begun the current epoch, so the old machines are not needed any more. */
@@ -446,8 +538,12 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         if (ending.isEmpty() && state.isDurable()) {
             state.retained().retain(state, line);
         }
-        context.notes().ignoreLog(state.logExtent(line, ending.isEmpty() ? salvage() : UndeliveredTail.NONE));
+        context.notes().ignoreLog(extent());
         context.finish(End.RENEWED, why);
+    }
+
+    private LogExtent extent() {
+        return state.logExtent(line, ending.isEmpty() ? salvage() : UndeliveredTail.NONE);
     }
 
     /** Why this node must not join a group of this line: its log belongs to another one. */
@@ -463,16 +559,24 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         ignoredLog.ifPresent(log -> {
             if (joined != log.line()) {
                 storage.setAside(line, "the group was forced to continue without this node's log");
-            } else if (!state.lineage().contains(log.timeline(), log.committedIndex())) {
-                storage.quarantine(log);
-            } else if (!state.lineage().contains(log.timeline(), log.lastIndex())) {
-                storage.setAside(
-                        line,
-                        "the group has recovered without the last entries of this node's log. They were never acknowledged, unless another node's disk has lost them");
+            } else if (isSuperseded(log)) {
+                if (state.stack().isInMemory()) {
+                    storage.dropAll();
+                }
             } else if (state.stack().isInMemory()) {
-                storage.dropAll();
+                storage.setAside(line, "the group has continued in memory without the last entries of this node's log");
+            } else {
+                preserve(log);
             }
         });
+    }
+
+    private boolean isSuperseded(LogExtent log) {
+        return state.lineage().contains(log.timeline(), log.lastIndex());
+    }
+
+    private void preserve(LogExtent log) {
+        storage.preserve(line, !state.lineage().contains(log.timeline(), log.committedIndex()));
     }
 
     /**
@@ -481,7 +585,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
      * needed.
      */
     private void rereadLogIfNotAdmitted(long nowNanos, Optional<Long> readySinceNanos) {
-        long limit = 4 * context.settings().timing().suspicionNanos();
+        long limit = (isRecoveredElsewhere && readySinceNanos.isEmpty() ? 1 : 4)
+                * context.settings().timing().suspicionNanos();
         long waits = readySinceNanos.orElse(Math.min(waitsSinceNanos, nowNanos));
         waitsSinceNanos = waits;
         if (waits != Long.MAX_VALUE && nowNanos - waits >= limit) {
@@ -517,7 +622,8 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     /** True if this node is in no group but has the log of one, so that it must not found another. */
     public boolean hasLog() {
-        return context.phase() == Phase.JOINING && (step == Step.SEEKING || ignoredLog.isPresent());
+        return context.phase() == Phase.JOINING
+                && (step == Step.SEEKING || step == Step.CATCHING_UP || ignoredLog.isPresent());
     }
 
     /** True while this node looks for members that have the group's log, too. */

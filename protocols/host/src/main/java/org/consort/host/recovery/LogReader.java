@@ -3,6 +3,7 @@ package org.consort.host.recovery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
@@ -42,12 +43,16 @@ final class LogReader {
     /** Reads the log. Storage executor; the callback gets what was found, oldest first, on the group's thread. */
     void read(Consumer<List<Found>> then) {
         try {
-            storage.owner().check(storage.disk());
+            OptionalLong disk = storage.owner().check(storage.disk());
             List<Found> found = new ArrayList<>();
             for (EpochLogFiles files : LogFiles.read(storage.disk())) {
                 found.add(new Found(
                         files, SnapshotFile.read(storage.disk(), files.snapshotFile(), GroupSnapshot::readHead)));
             }
+            if (disk.isEmpty() && !found.isEmpty()) {
+                throw new CorruptLogException(storage.disk(), "the file 'owner' is missing");
+            }
+            disk.ifPresent(context::useDisk);
             context.notes().onlySetAside(found.isEmpty() && LogFiles.hasSetAside(storage.disk()));
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> then.accept(found));

@@ -2,7 +2,6 @@ package org.consort.host.recovery;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
@@ -19,12 +18,13 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.Tally;
+import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An epoch from before a crash that is recovered from the log. Its machine continues under the identities from before the crash: outside,
- * processes have their current incarnations; inside, each is the member of its name. Group's thread.
+ * An epoch from before a crash that is recovered from the log. Outside its machine, processes have their current
+ * incarnations; inside, each is the voter whose disk it has. Group's thread.
  */
 final class RecoveringEpoch implements ProtocolContext {
 
@@ -38,8 +38,11 @@ final class RecoveringEpoch implements ProtocolContext {
         /** A view of the epoch. */
         void installed(RecoveringEpoch by, View view);
 
-        /** The log says that this member was excluded. */
-        void excluded(RecoveringEpoch by, String why);
+        /** See {@link ProtocolContext#voters}. */
+        void voters(VoterSet voters);
+
+        /** See {@link ProtocolContext#overwrites}. */
+        void overwrites(boolean areCommitted);
 
         /** The epoch is over. The view has the members that continue. */
         void ended(RecoveringEpoch by, View view);
@@ -63,11 +66,6 @@ final class RecoveringEpoch implements ProtocolContext {
         this.sender = sender;
         this.owner = owner;
         this.epoch = epoch;
-    }
-
-    /** The identity of this node's member in a view from before the crash; empty if it is not in that view. */
-    static Optional<Member> memberIn(View view, MemberId self) {
-        return view.member(self.name());
     }
 
     void setMachine(Protocol made) {
@@ -173,7 +171,17 @@ final class RecoveringEpoch implements ProtocolContext {
 
     @Override
     public void excluded(String why) {
-        owner.excluded(this, why);
+        throw new IllegalStateException("a protocol that recovers must not exclude its member: " + why);
+    }
+
+    @Override
+    public void voters(VoterSet voters) {
+        owner.voters(voters);
+    }
+
+    @Override
+    public void overwrites(boolean areCommitted) {
+        owner.overwrites(areCommitted);
     }
 
     @Override

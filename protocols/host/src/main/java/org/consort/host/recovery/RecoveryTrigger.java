@@ -1,7 +1,7 @@
 package org.consort.host.recovery;
 
-import java.util.Optional;
 import org.consort.Member;
+import org.consort.VoterId;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
@@ -22,32 +22,39 @@ final class RecoveryTrigger {
         this.state = state;
     }
 
-    /** Called periodically. The timeout restarts when the group continues. */
-    void check() {
-        if (state.stalled().isEmpty()) {
+    /** A member that the protocol has excluded, or whose log has not begun, can't vote. With its log on disk, it can. */
+    void tick(long nowNanos) {
+        boolean hasOldLog = context.voterId().disk() != context.self().incarnation();
+        if (!isBlocked()) {
             sinceNanos = Long.MAX_VALUE;
+        } else if (state.excluded().isPresent() || state.voters().ids().isEmpty() && hasOldLog) {
+            recoverIfDue("this member can't vote", nowNanos);
         }
     }
 
-    /** A process announces that it has its member's log. */
+    /** A process announces that it has a log. */
     void met(Member is, long nowNanos) {
-        if (context.phase() != Phase.MEMBER
-                || !state.isDurable()
-                || state.stalled().isEmpty()) {
-            sinceNanos = Long.MAX_VALUE;
-            return;
+        if (isBlocked()
+                && !state.view().contains(is.id())
+                && (state.voters().ids().contains(VoterId.of(is))
+                        || state.view().member(is.name()).isPresent())) {
+            recoverIfDue(is.name() + " has returned with its log", nowNanos);
         }
-        Optional<Member> was = state.view().member(is.name());
-        if (was.isEmpty() || is.id().equals(was.get().id())) {
-            return;
-        }
-        if (sinceNanos == Long.MAX_VALUE) {
-            sinceNanos = nowNanos;
-        } else if (nowNanos - sinceNanos > context.settings().timing().suspicionNanos()) {
+    }
+
+    private boolean isBlocked() {
+        return context.phase() == Phase.MEMBER
+                && state.isDurable()
+                && !state.stalled().isEmpty();
+    }
+
+    private void recoverIfDue(String why, long nowNanos) {
+        sinceNanos = Math.min(sinceNanos, nowNanos);
+        if (nowNanos - sinceNanos > context.settings().timing().suspicionNanos()) {
             context.finish(
                     End.RENEWED,
-                    "the group can't continue (" + state.stalled() + "), and " + is.name()
-                            + " has returned with its log: this member recovers from its own log");
+                    "the group can't continue (" + state.stalled() + "), and " + why
+                            + ": this member recovers from its own log");
         }
     }
 }

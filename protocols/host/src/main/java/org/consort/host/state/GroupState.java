@@ -35,6 +35,7 @@ import org.consort.spi.Settings;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
+import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -147,7 +148,7 @@ public final class GroupState implements GroupSnapshot.Source {
                 lastMessage = index;
             }
         }
-        return new LogExtent(line, lineage().timeline(), lastIndex(), lastMessage);
+        return new LogExtent(context.voterId().disk(), line, lineage().timeline(), lastIndex(), lastMessage);
     }
 
     /** Becomes true when a model finds that this member's state can't be trusted. */
@@ -192,6 +193,11 @@ public final class GroupState implements GroupSnapshot.Source {
 
     public View view() {
         return applier.view().orElseThrow();
+    }
+
+    /** See {@link Epochs#voters}. */
+    public VoterSet voters() {
+        return epochs.voters();
     }
 
     public Protocol protocol() {
@@ -352,6 +358,11 @@ public final class GroupState implements GroupSnapshot.Source {
         applier.deliver(block, firstIndex, epoch);
     }
 
+    /** Applies a change of the voters while the group is recovered from disk. */
+    public void replay(VoterSet voters) {
+        epochs.setVoters(voters);
+    }
+
     /** Applies a view without this node. */
     public void replay(View view) {
         applier.install(view);
@@ -396,6 +407,7 @@ public final class GroupState implements GroupSnapshot.Source {
             throw new IllegalStateException(lost);
         });
         epochs.dropPrepared();
+        epochs.setVoters(VoterSet.NONE);
         excluded = Optional.empty();
         stalled("");
     }

@@ -19,11 +19,12 @@ public final class CorruptLogException extends IOException {
     }
 
     /** Says what is wrong, and what to do. */
-    CorruptLogException(Disk disk, String what) {
+    public CorruptLogException(Disk disk, String what) {
         super(disk.where() + ": " + what
                 + ". This node does not continue from this log, because it may have acknowledged the lost"
                 + " entries. If other members have intact logs: start them, wait until their group is active,"
-                + " and only then move this directory away; the node joins them and gets their state. If not,"
+                + " and only then move this directory away; the node joins them and gets their state, and"
+                + " 'consort voters replace NODE' gives it its vote back. If not,"
                 + " restore the group from a backup; see docs/backup.md");
     }
 }

@@ -68,9 +68,16 @@ public final class EpochLog {
     /** Why records don't count: a file was lost, or the first snapshot has failed. Empty again when a later snapshot is stable. */
     private String snapshotError = "";
 
-    /** The directory, the executor that writes to it, the owner of the log, and the highest number that an epoch log has had. */
+    /** What has to succeed before a batch is written. A failure counts as one of the disk. Storage executor. */
+    public interface Preparation {
+
+        /** @param isNew whether the epoch log has no stable snapshot yet */
+        void run(boolean isNew) throws IOException;
+    }
+
+    /** The directory, the executor that writes to it, and the highest number that an epoch log has had. */
     public record LogFolder(
-            Disk disk, TaskExecutor executor, long segmentBytes, LogOwner owner, AtomicLong lastEpochLog) {}
+            Disk disk, TaskExecutor executor, long segmentBytes, Preparation preparation, AtomicLong lastEpochLog) {}
 
     public EpochLog(long generation, LogFolder folder, Owner owner) {
         this.owner = owner;
@@ -249,9 +256,7 @@ public final class EpochLog {
                 if (checks) {
                     checkFiles(snapshot);
                 }
-                if (isNew) {
-                    folder.owner().claim(folder.disk());
-                }
+                folder.preparation().run(isNew);
                 writer.write(batch);
             } catch (IOException | RuntimeException | Error e) {
                 // A write needs direct memory, so it can fail with an OutOfMemoryError while the heap has room.

@@ -38,6 +38,7 @@ final class LogCompactor {
     private long token;
     private long notBeforeNanos = Long.MIN_VALUE;
     private boolean again;
+    private boolean isRequested;
     private boolean closed;
     private boolean ended;
     private long takenIndex = -1;
@@ -91,7 +92,12 @@ final class LogCompactor {
     private boolean isDue(GroupSnapshot.Source state) {
         boolean isLong = epochLog.bytes() > limitBytes;
         boolean further = state.lastIndex() > takenIndex;
-        return !ended && (again || !epochLog.hasBegun() || isLong && further);
+        return !ended && (again || isRequested || !epochLog.hasBegun() || isLong && further);
+    }
+
+    /** Takes a snapshot soon, however short the log is. */
+    void request() {
+        isRequested = true;
     }
 
     /** The machine's epoch has ended: it may be in a state that the models never reach. */
@@ -104,6 +110,7 @@ final class LogCompactor {
         if (!machine.checkpoint()) {
             return;
         }
+        isRequested = false;
         snapshot = state.snapshot();
         takenIndex = state.lastIndex();
         token = epochLog.sync();

@@ -2,6 +2,7 @@ package org.consort.host.storage;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -111,6 +112,38 @@ public final class LogFiles {
         disk.rename(MARK, prefix + RENAMING);
         disk.forceNames();
         rename(disk, prefix);
+    }
+
+    /** Copies all files to names that begin with {@link #ASIDE}. The log stays valid, because the group may need this node's vote. */
+    static void copyAside(Disk disk, String prefix) throws IOException {
+        List<LogFileName> files = disk.names().stream()
+                .flatMap(name -> LogFileName.snapshotOf(name).or(() -> LogFileName.segmentOf(name)).stream())
+                .toList();
+        try {
+            for (LogFileName file : files) {
+                copy(disk, file.text(), prefix + file.unfinished());
+            }
+            for (LogFileName file : files) {
+                disk.rename(prefix + file.unfinished(), prefix + file.text());
+            }
+            disk.forceNames();
+        } catch (IOException e) {
+            for (LogFileName file : files) {
+                disk.delete(prefix + file.unfinished());
+            }
+            throw new IOException("the old log can't be copied to " + prefix + "*: " + e.getMessage(), e);
+        }
+    }
+
+    private static void copy(Disk disk, String from, String to) throws IOException {
+        try (InputStream in = disk.open(from);
+                Disk.Appender out = disk.create(to)) {
+            byte[] buffer = new byte[1 << 16];
+            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                out.write(ByteBuffer.wrap(buffer, 0, length));
+            }
+            out.force();
+        }
     }
 
     private static void rename(Disk disk, String prefix) throws IOException {

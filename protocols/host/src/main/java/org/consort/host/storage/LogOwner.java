@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.consort.VoterId;
 import org.consort.host.runtime.Disk;
 
 /**
@@ -11,46 +15,53 @@ import org.consort.host.runtime.Disk;
  * was acknowledged could be overwritten.
  *
  * @param group name of the group
- * @param node name of the node
+ * @param voter the node, and the identity that an empty disk gets
  */
-public record LogOwner(String group, String node) {
+public record LogOwner(String group, VoterId voter) {
 
     private static final String FILE = "owner";
     private static final String UNFINISHED = "owner.unfinished";
     private static final int LIMIT_BYTES = 1 << 12;
+    private static final Pattern CONTENT = Pattern.compile("(.*\\n)disk = ([0-9a-f]{1,16})\\n", Pattern.DOTALL);
 
     /**
      * Checks that what is on this disk belongs to this owner, or to nobody yet.
      *
+     * @return the identity of the disk, if it has one
      * @throws CorruptLogException if it belongs to another one
      */
-    public void check(Disk disk) throws IOException {
+    public OptionalLong check(Disk disk) throws IOException {
         if (!disk.names().contains(FILE)) {
-            return;
+            return OptionalLong.empty();
         }
         String written;
         try (InputStream in = disk.open(FILE)) {
             written = new String(in.readNBytes(LIMIT_BYTES), StandardCharsets.UTF_8);
         }
-        if (!written.equals(text())) {
+        Matcher content = CONTENT.matcher(written);
+        if (!content.matches()) {
+            throw new CorruptLogException(disk, FILE, 0, "it does not name the node, the group and the disk");
+        }
+        if (!content.group(1).equals(text())) {
             throw new CorruptLogException("the log in " + disk.where() + " belongs to "
-                    + written.strip().replace("\n", ", ")
+                    + content.group(1).strip().replace("\n", ", ")
                     + ", and this is " + text().strip().replace("\n", ", ")
                     + ". If this node was renamed, restore its old name. A log must not be copied to another"
                     + " node: if it was, move the directory away, and this node gets the group's state from the"
                     + " other members");
         }
+        return OptionalLong.of(Long.parseUnsignedLong(content.group(2), 16));
     }
 
     /** Marks the disk as this owner's, unless it is marked already. Must be done before anything is written to the log. */
     public void claim(Disk disk) throws IOException {
-        check(disk);
-        if (disk.names().contains(FILE)) {
+        if (check(disk).isPresent()) {
             return;
         }
         disk.delete(UNFINISHED);
         try (Disk.Appender file = disk.create(UNFINISHED)) {
-            file.write(ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8)));
+            String content = text() + "disk = " + Long.toHexString(voter.disk()) + "\n";
+            file.write(ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8)));
             file.force();
         }
         disk.rename(UNFINISHED, FILE);
@@ -58,6 +69,6 @@ public record LogOwner(String group, String node) {
     }
 
     private String text() {
-        return "node = " + node + "\ngroup = " + group + "\n";
+        return "node = " + voter.name() + "\ngroup = " + group + "\n";
     }
 }

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consort.Group;
-import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
@@ -44,6 +44,10 @@ public final class LogStorage implements EpochLog.Owner {
     /** Whether the group has changed to a stack in memory, and the log is still on disk. */
     private boolean isObsolete;
 
+    /** The prefixes of the copies that have to be made before the log is changed. */
+    private final Queue<String> dueCopies = new ConcurrentLinkedQueue<>();
+
+    private int copies;
     private boolean hasQuarantine;
     private long lookNanos = Long.MIN_VALUE;
 
@@ -57,7 +61,7 @@ public final class LogStorage implements EpochLog.Owner {
                 disk,
                 context.executors().storage(),
                 context.settings().bounds().storageSegmentBytes(),
-                owner(),
+                this::prepareWrite,
                 new AtomicLong());
     }
 
@@ -66,7 +70,25 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     public LogOwner owner() {
-        return new LogOwner(context.name(), context.self().name());
+        return new LogOwner(context.name(), context.voterId());
+    }
+
+    private void prepareWrite(boolean isNew) throws IOException {
+        if (isNew) {
+            owner().claim(disk);
+        }
+        for (String prefix = dueCopies.peek(); prefix != null; prefix = dueCopies.peek()) {
+            LogFiles.copyAside(disk, prefix);
+            dueCopies.remove();
+            context.execute(() -> lookNanos = Long.MIN_VALUE);
+        }
+    }
+
+    /** Takes a snapshot soon. A log that loses its end then can't go back to an earlier state. */
+    public void requestSnapshot() {
+        if (present != null) {
+            present.request();
+        }
     }
 
     /**
@@ -216,6 +238,11 @@ public final class LogStorage implements EpochLog.Owner {
     /** Renames everything that is on disk of this line, so that nothing reads or deletes it. Called before an epoch log is written. */
     public void setAside(long line, String why) {
         String prefix = prefix(LogFiles.ASIDE, line);
+        warnOfSetAside(line, why, prefix);
+        rename(prefix);
+    }
+
+    private void warnOfSetAside(long line, String why, String prefix) {
         LOG.warn(
                 "CONSORT-H404 group={} line={} {}. The log is kept as {}* in {}",
                 context.name(),
@@ -223,25 +250,35 @@ public final class LogStorage implements EpochLog.Owner {
                 why,
                 prefix,
                 disk.where());
-        rename(prefix);
     }
 
-    /** Like {@link #setAside}, but the member has a {@link #quarantineWarning} until an operator removes the files. */
-    public void quarantine(LogExtent log) {
-        String prefix = prefix(LogFiles.QUARANTINE, log.line());
-        LOG.error(
-                "CONSORT-H414 group={} index={} this node's log has committed entries that the group lacks. It is kept as {}* in {}",
-                context.name(),
-                log.committedIndex(),
-                prefix,
-                disk.where());
-        rename(prefix);
+    /**
+     * Copies the log before anything more is written, because it has entries that the group lacks.
+     *
+     * @param areCommitted whether this node knows one of them to be committed. The member then has a {@link #quarantineWarning} until an operator
+     *     removes the copy
+     */
+    public void preserve(long line, boolean areCommitted) {
+        String prefix = prefix(areCommitted ? LogFiles.QUARANTINE : LogFiles.ASIDE, line);
+        dueCopies.add(prefix);
+        if (areCommitted) {
+            LOG.error(
+                    "CONSORT-H414 group={} this node's log has committed entries that the group lacks. It is kept as {}* in {}",
+                    context.name(),
+                    prefix,
+                    disk.where());
+        } else {
+            warnOfSetAside(
+                    line,
+                    "the group has recovered without the last entries of this node's log. They were never acknowledged, unless another node's disk has lost them",
+                    prefix);
+        }
     }
 
     /** File names repeat once a log was set aside, and a node may set aside several logs of one line. */
     private String prefix(String kind, long line) {
         return kind + Long.toHexString(line) + "-"
-                + Long.toHexString(context.self().incarnation()) + "-";
+                + Long.toHexString(context.self().incarnation() + copies++) + "-";
     }
 
     private void rename(String prefix) {
@@ -320,7 +357,7 @@ public final class LogStorage implements EpochLog.Owner {
                     disk.where(),
                     why);
         }
-        if (context.status().state() == Group.State.ACTIVE) {
+        if (context.phase() == Phase.MEMBER) {
             context.statusChanged();
         }
         machineOf(epochLog).ifPresent(machine -> machine.diskFails(why, context.now()));

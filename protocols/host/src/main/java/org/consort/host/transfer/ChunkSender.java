@@ -140,6 +140,11 @@ public final class ChunkSender {
         broken |= !tail.append(view);
     }
 
+    /** Appends to the tail. */
+    public void appendCheckpoint(byte[] checkpoint) {
+        broken |= !tail.appendCheckpoint(checkpoint);
+    }
+
     /** The snapshot can't be written: the transfer must begin again. */
     public void fail() {
         broken = true;

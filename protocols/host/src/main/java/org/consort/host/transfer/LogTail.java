@@ -29,6 +29,8 @@ public final class LogTail {
     public static final int VIEW = 2;
     /** A record of the position that the joiner must have reached: {@code [long index][long digest]}. */
     public static final int POSITION = 3;
+    /** The only record after the snapshot from a node that recovers the group: the checkpoint of its protocol. */
+    public static final int CHECKPOINT = 4;
 
     /** Bytes before a record's body. */
     public static final int HEADER = 1 + 4;
@@ -110,6 +112,10 @@ public final class LogTail {
     /** Appends a view. */
     public boolean append(byte[] view) {
         return add(record(VIEW, view.length).put(view).array());
+    }
+
+    boolean appendCheckpoint(byte[] checkpoint) {
+        return add(record(CHECKPOINT, checkpoint.length).put(checkpoint).array());
     }
 
     private static ByteBuffer record(int kind, int body) {

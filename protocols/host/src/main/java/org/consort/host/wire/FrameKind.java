@@ -64,6 +64,12 @@ public final class FrameKind {
      */
     public static final int RECOVERY_ANNOUNCEMENT = 18;
 
+    /** A node that recovers the group asks another one for a snapshot: [member]. The answer is a transfer. */
+    public static final int CATCH_UP = 21;
+
+    /** An operator asks for other voters: [list of the expected ones][list of the wanted ones]. */
+    public static final int VOTERS = 22;
+
     /** A member has died: {@link CrashReport}. */
     public static final int CRASH_REPORT = 19;
 

@@ -2,18 +2,23 @@ package org.consort.host.wire;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.consort.Member;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.consort.spi.protocol.RecoveredLog.EntryId;
 
 /**
  * A process announces that it has its member's log from before a restart.
  *
  * @param who the process as it is now
  * @param epochs that it serves
+ * @param line of its log
+ * @param timeline of its newest epoch
+ * @param base where its log of that epoch begins; empty unless it can send a snapshot
  */
-public record RecoveryAnnouncement(Member who, List<Long> epochs) {
+public record RecoveryAnnouncement(Member who, List<Long> epochs, long line, long timeline, Optional<EntryId> base) {
 
     private static final int EPOCHS_LIMIT = 64;
 
@@ -32,6 +37,8 @@ public record RecoveryAnnouncement(Member who, List<Long> epochs) {
         ViewCodec.write(out, who);
         out.putInt(epochs.size());
         epochs.forEach(out::putLong);
+        out.putLong(line).putLong(timeline).putFlag(base.isPresent());
+        base.ifPresent(entry -> out.putLong(entry.term()).putLong(entry.position()));
         return out;
     }
 
@@ -43,14 +50,16 @@ public record RecoveryAnnouncement(Member who, List<Long> epochs) {
     public static RecoveryAnnouncement read(ByteReader in) {
         Member who = ViewCodec.readMember(in);
         int count = in.count(EPOCHS_LIMIT, Long.BYTES);
-        if (count > EPOCHS_LIMIT) {
-            throw new MalformedException("a recovery announcement with " + count + " epochs");
-        }
+
         List<Long> epochs = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             epochs.add(in.getLong());
         }
+        long line = in.getLong();
+        long timeline = in.getLong();
+        Optional<EntryId> base =
+                in.getFlag() ? Optional.of(new EntryId(in.getCounter(), in.getCounter())) : Optional.empty();
         in.atEnd();
-        return new RecoveryAnnouncement(who, epochs);
+        return new RecoveryAnnouncement(who, epochs, line, timeline, base);
     }
 }

@@ -76,7 +76,7 @@ class SeedsTest {
         }
         assertTrue(seeds.explain(Found.AUTO).contains("b has retained"), seeds.explain(Found.AUTO));
         assertEquals(false, seeds.mayFound(Found.AUTO, Set.of("b", "c"), 9));
-        assertTrue(seeds.explain(Found.AUTO).contains("this node was in the group with c"), seeds.explain(Found.AUTO));
+        assertTrue(seeds.explain(Found.AUTO).contains("this node waits for c"), seeds.explain(Found.AUTO));
     }
 
     /** It knows by name who may have newer state. One that left in good order, and is off, has none. */

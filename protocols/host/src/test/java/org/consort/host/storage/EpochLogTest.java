@@ -56,7 +56,7 @@ class EpochLogTest implements EpochLog.Owner {
             public void close() {}
         };
         Disk failing = new TimedDisk(disk, this::readClock, new GroupCounters().fsyncs());
-        logs = new EpochLog.LogFolder(failing, executor, 1, new LogOwner("main", "a"), new AtomicLong());
+        logs = new EpochLog.LogFolder(failing, executor, 1, isNew -> {}, new AtomicLong());
         log = new EpochLog(1, logs, this);
         log.begins(0);
     }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.consort.VoterId;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.runtime.JvmDisk;
@@ -25,13 +26,15 @@ class LogOwnerTest {
     @Test
     void a_log_that_was_copied_to_another_node_or_group_is_refused_with_what_to_do() throws IOException {
         try (JvmDisk disk = new JvmDisk(folder)) {
-            LogOwner owner = new LogOwner("orders", "a");
+            LogOwner owner = new LogOwner("orders", new VoterId("a", 7));
             owner.check(disk);
             owner.claim(disk);
-            owner.claim(disk);
-            owner.check(disk);
+            LogOwner restarted = new LogOwner("orders", new VoterId("a", 8));
+            restarted.claim(disk);
+            assertEquals(7, restarted.check(disk).orElseThrow());
 
-            for (LogOwner other : List.of(new LogOwner("orders", "b"), new LogOwner("bills", "a"))) {
+            for (LogOwner other :
+                    List.of(new LogOwner("orders", new VoterId("b", 7)), new LogOwner("bills", new VoterId("a", 7)))) {
                 String why = String.valueOf(assertThrows(CorruptLogException.class, () -> other.check(disk))
                         .getMessage());
                 assertTrue(why.contains("belongs to node = a, group = orders"), why);

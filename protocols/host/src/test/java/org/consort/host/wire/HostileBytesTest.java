@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.consort.Member;
@@ -19,6 +20,7 @@ import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.consort.spi.protocol.RecoveredLog.EntryId;
 import org.junit.jupiter.api.Test;
 
 class HostileBytesTest {
@@ -58,7 +60,7 @@ class HostileBytesTest {
                 new JoinResponse(JoinResponse.Verdict.WAIT, "why", "tcp", List.of("tcp@x"))
                         .write(new ByteWriter())
                         .toBytes(),
-                new RecoveryAnnouncement(MEMBER, List.of(1L, 2L))
+                new RecoveryAnnouncement(MEMBER, List.of(1L, 2L), 3, 4, Optional.of(new EntryId(5, 6)))
                         .write(new ByteWriter())
                         .toBytes(),
                 side(random).write(new ByteWriter()).toBytes(),

@@ -1,0 +1,212 @@
+package org.consort.simulation;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.database.Database;
+import org.consort.database.machine.DatabaseFactory;
+import org.consort.quorum.QuorumFactory;
+import org.consort.testkit.check.Event;
+import org.consort.testkit.sim.Application;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.Fault.DiskFate;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
+import org.consort.testkit.sim.SimResult;
+import org.consort.testkit.sim.Trace;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Three or five durable nodes lose power while they write. A minority of their disks is damaged, and they start in a random order.
+ *
+ * <p>An acknowledged write must be served if intact disks of a majority of the voters hold it. If fewer hold it, the damaged disks may outvote
+ * them, as in any Raft; then it must be served or set aside. The test searches the disks' bytes to find out who holds a write.
+ */
+class DamagedDisksTest {
+
+    private static final long OUTAGE_MILLIS = 700;
+    private static final Pattern WRITE = Pattern.compile("write-[a-e]\\d{4}");
+    private static final List<DiskFate> DAMAGE =
+            List.of(DiskFate.TRUNCATED, DiskFate.ZEROED, DiskFate.FLIPPED, DiskFate.STALE, DiskFate.EMPTIED);
+
+    private enum Ending {
+        SERVED,
+        SET_ASIDE,
+        QUARANTINED
+    }
+
+    static Stream<Seeds.Chunk> chunks() {
+        return Seeds.chunks(100);
+    }
+
+    @ParameterizedTest
+    @MethodSource("chunks")
+    void what_an_intact_disk_holds_is_served_or_set_aside(Seeds.Chunk seeds) {
+        seeds.forEach(DamagedDisksTest::run);
+    }
+
+    /** The recovery used a term again that the damaged disk had forgotten. */
+    @ParameterizedTest
+    @ValueSource(longs = {209, 263, 409})
+    void seeds_that_failed_once_pass(long seed) {
+        run(seed);
+    }
+
+    @Test
+    @Tag("full")
+    void the_schedules_reach_every_ending() {
+        Set<Ending> seen = EnumSet.noneOf(Ending.class);
+        for (long seed = 1; seed <= 300 && seen.size() < Ending.values().length; seed++) {
+            seen.add(run(seed));
+        }
+        assertEquals(EnumSet.allOf(Ending.class), seen);
+    }
+
+    static Ending run(long seed) {
+        SeededRandom random = new SeededRandom(seed);
+        List<String> nodes = new ArrayList<>(List.of("a", "b", "c", "d", "e").subList(0, random.chance(0.7) ? 3 : 5));
+        Random shuffle = new Random(random.between(0, Integer.MAX_VALUE));
+        Collections.shuffle(nodes, shuffle);
+        Set<String> damaged = Set.copyOf(nodes.subList(0, (int) random.between(1, nodes.size() / 2)));
+        Collections.shuffle(nodes, shuffle);
+        Schedule schedule = Schedule.quiet(seed, nodes.size())
+                .policy(View.Policy.STATIC)
+                .settings(Map.of("storage", "durable", "election.timeout.ms", "150"))
+                .load(new Schedule.Load(OUTAGE_MILLIS, 10_000_000, 10, 1))
+                .alsoFaults(faults(nodes, damaged, random));
+        ClusterSim.Plan plan = new ClusterSim.Plan(
+                List.of(new QuorumFactory()),
+                List.of(new DatabaseFactory()),
+                random.chance(0.5) ? Map.of() : Map.of("storage.log.bytes", "4096", "storage.segment.bytes", "4096"),
+                Optional.of(left -> false),
+                true);
+        Writers writers = new Writers(damaged);
+        return writers.check(ClusterSim.runOnce(plan, schedule, Trace.none(), writers));
+    }
+
+    private static List<Schedule.Timed> faults(List<String> startingOrder, Set<String> damaged, SeededRandom random) {
+        List<Schedule.Timed> faults = new ArrayList<>();
+        if (random.chance(0.3)) {
+            // Disks that go back in time, and nodes that are cut off, may then be in an earlier epoch.
+            ProtocolStack other =
+                    ProtocolStack.of("quorum").with("storage", "durable").with("election.timeout.ms", "160");
+            faults.add(new Schedule.Timed(random.between(0, OUTAGE_MILLIS), new Fault.Restack("b", other)));
+        }
+        long restartMillis = 1;
+        for (String node : startingOrder) {
+            // The worst case is an intact node that lags, and starts early.
+            if (random.chance(
+                    !damaged.contains(node) && 2 * startingOrder.indexOf(node) < startingOrder.size() ? 0.6 : 0.1)) {
+                long cutMillis = random.between(1, 600) >> random.below(3);
+                faults.add(new Schedule.Timed(OUTAGE_MILLIS - cutMillis, new Fault.Split(Set.of(node), cutMillis + 1)));
+            }
+            faults.add(new Schedule.Timed(random.between(0, OUTAGE_MILLIS - 1), new Fault.DiskImage(node)));
+            DiskFate fate = damaged.contains(node) ? random.pick(DAMAGE) : DiskFate.KEPT;
+            faults.add(new Schedule.Timed(OUTAGE_MILLIS, new Fault.Kill(node, true, fate, -1)));
+            faults.add(new Schedule.Timed(OUTAGE_MILLIS + restartMillis, new Fault.Join(node)));
+            restartMillis += random.between(0, 1_500) >> random.below(2);
+        }
+        return faults;
+    }
+
+    /** Each write creates a table, whose name can be found in the log and in snapshots. */
+    private static final class Writers implements Application {
+
+        private final Set<String> damaged;
+        private final Set<String> acknowledged = new TreeSet<>();
+        private final Map<String, Process> processes = new TreeMap<>();
+        private final Map<String, Set<String>> held = new TreeMap<>();
+
+        Writers(Set<String> damaged) {
+            this.damaged = damaged;
+        }
+
+        @Override
+        public void started(Process process) {
+            if (processes.put(process.name(), process) == null) {
+                write(process, 1_000);
+            } else if (!damaged.contains(process.name())) {
+                held.putIfAbsent(process.name(), writesIn(process, file -> !file.endsWith(".unfinished")));
+            }
+        }
+
+        private void write(Process process, int number) {
+            String name = "write-" + process.name() + number;
+            var unused = process.group().get(Database.class).create(name).thenRun(() -> acknowledged.add(name));
+            process.after(40, () -> write(process, number + 1));
+        }
+
+        private static Set<String> writesIn(Process process, Predicate<String> files) {
+            return process.files().entrySet().stream()
+                    .filter(file -> files.test(file.getKey()))
+                    .flatMap(file -> WRITE.matcher(new String(file.getValue(), ISO_8859_1))
+                            .results())
+                    .map(MatchResult::group)
+                    .collect(Collectors.toSet());
+        }
+
+        /** The simulator's own checkers assume honest disks. Only its verdict that all nodes have come to rest with equal states applies. */
+        Ending check(SimResult result) {
+            String run = "seed " + result.schedule().seed() + ": ";
+            List<Event.Stood> nodes = result.history().all(Event.Stood.class);
+            assertEquals(
+                    processes.size(),
+                    nodes.stream()
+                            .filter(node -> node.rest() == Event.Rest.SETTLED)
+                            .count(),
+                    () -> run + result.violation() + nodes.stream().findFirst());
+            assertTrue(acknowledged.size() > 1, run + "hardly anything was written");
+            Set<String> lost = new TreeSet<>(acknowledged);
+            processes
+                    .values()
+                    .iterator()
+                    .next()
+                    .group()
+                    .get(Database.class)
+                    .tables()
+                    .keySet()
+                    .forEach(lost::remove);
+            Set<String> aside = new TreeSet<>();
+            processes.values().forEach(process -> aside.addAll(writesIn(process, file -> file.startsWith("aside-"))));
+            for (String write : lost) {
+                long holders = held.values().stream()
+                        .filter(writes -> writes.contains(write))
+                        .count();
+                assertTrue(2 * holders < processes.size(), run + write + " is not served, although a majority held it");
+                assertTrue(
+                        holders == 0 || aside.contains(write),
+                        run + write + " was on an intact disk, and is destroyed");
+            }
+            if (processes.values().stream()
+                    .anyMatch(process -> process.group().status().has(Group.Condition.Kind.LOG_QUARANTINED))) {
+                return Ending.QUARANTINED;
+            }
+            return lost.stream().anyMatch(aside::contains) ? Ending.SET_ASIDE : Ending.SERVED;
+        }
+    }
+}

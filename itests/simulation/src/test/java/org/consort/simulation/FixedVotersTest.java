@@ -1,0 +1,360 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.Group.Condition.Kind;
+import org.consort.Outcome;
+import org.consort.ProtocolStack;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.quorum.QuorumFactory;
+import org.consort.testkit.sim.Application;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Fault;
+import org.consort.testkit.sim.RandomSchedules;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
+import org.consort.testkit.sim.SimResult;
+import org.consort.testkit.sim.Trace;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Any majority of a durable group's voters serves, and no minority does. Only an operator changes the voters. */
+class FixedVotersTest {
+
+    private static final ClusterSim.Plan PLAN = new ClusterSim.Plan(
+            List.of(new QuorumFactory()),
+            List.of(),
+            Map.of("storage.log.bytes", "4096", "storage.segment.bytes", "4096"),
+            Optional.of(left -> false),
+            true);
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.scaled(12, 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void nodes_that_stop_in_turn_keep_their_votes(long seed) {
+        new Story(seed, 3)
+                .then(new Fault.Leave("a"))
+                .serves("c")
+                .then(new Fault.Leave("b"))
+                .doesNotServe("c")
+                .kill("c")
+                .start("a")
+                .doesNotServe("a")
+                .start("b")
+                .serves("a")
+                .hasVoters("b", "a b c")
+                .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_voter_that_is_behind_completes_a_majority(long seed) {
+        new Story(seed, 3)
+                .kill("c")
+                .serves("a")
+                .kill("b")
+                .start("c")
+                .serves("a")
+                .serves("c")
+                .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_voter_that_has_missed_epochs_completes_a_majority(long seed) {
+        new Story(seed, 3)
+                .kill("c")
+                .then(new Fault.Restack(
+                        "a",
+                        ProtocolStack.of("quorum").with("storage", "durable").with("window.bytes", "8192")))
+                .then(new Fault.KillAll(true, 50))
+                .serves("a")
+                .kill("a")
+                .start("c")
+                .serves("c")
+                .hasVoters("c", "a b c")
+                .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_voter_that_was_cut_off_completes_a_majority(long seed) {
+        new Story(seed, 3)
+                .then(new Fault.Split(Set.of("c"), 1_200))
+                .kill("b")
+                .serves("c")
+                .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_new_disk_has_no_vote_until_it_replaces_the_old_one(long seed) {
+        new Story(seed, 3)
+                .then(new Fault.Kill("c", true, Fault.DiskFate.EMPTIED, 10))
+                .serves("c")
+                .kill("b")
+                .doesNotServe("a")
+                .start("b")
+                .serves("c")
+                .isRefused("a", "", "c", "is a voter with another disk")
+                .changes("a", "c", "c")
+                .kill("b")
+                .serves("a")
+                .run();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_group_grows_to_five_and_shrinks_to_three_without_its_leader(long seed) {
+        new Story(seed, 3)
+                .start("d")
+                .start("e")
+                .hasVoters("e", "a b c")
+                .changes("b", "", "d e")
+                .hasVoters("a", "a b c d e")
+                .changes("c", "a b", "")
+                .hasVoters("a", "c d e")
+                .kill("a")
+                .kill("b")
+                .kill("c")
+                .serves("d")
+                .run();
+    }
+
+    @Test
+    void a_change_that_would_lose_the_majority_is_refused() {
+        new Story(1, 3)
+                .kill("c")
+                .isRefused("a", "b", "", "have no majority without c")
+                .isRefused("a", "a b c", "", "needs 1 to 255 voters")
+                .isRefused("a", "x", "", "is not a voter")
+                .isRefused("a", "c", "d", "is not a member")
+                .changes("a", "c", "")
+                .start("c")
+                .serves("c")
+                .hasVoters("c", "a b")
+                .run();
+    }
+
+    @Test
+    void the_status_says_how_many_more_failures_the_group_can_bear() {
+        new Story(2, 5)
+                .has("a", status -> status.isHealthy() && status.failureTolerance() == 2)
+                .kill("a")
+                .has("b", status -> status.has(Kind.VOTER_MISSING) && status.failureTolerance() == 1)
+                .has(
+                        "c",
+                        status -> status.view()
+                                .orElseThrow()
+                                .contains(status.leader().orElseThrow()))
+                .then(new Fault.Kill("b", true, Fault.DiskFate.EMPTIED, 10))
+                .has("b", status -> status.has(Kind.VOTER_MISSING) && status.failureTolerance() == 0)
+                .changes("b", "a b", "b")
+                .has("b", status -> status.isHealthy() && status.failureTolerance() == 1)
+                .run();
+    }
+
+    static Stream<Seeds.Chunk> chunks() {
+        return Seeds.chunks(50);
+    }
+
+    /** Voters die and return in quick succession. Whichever majority runs in the end has to serve. */
+    @ParameterizedTest
+    @MethodSource("chunks")
+    void any_majority_serves(Seeds.Chunk seeds) {
+        seeds.forEach(FixedVotersTest::churn);
+    }
+
+    static void churn(long seed) {
+        SeededRandom random = new SeededRandom(seed);
+        int size = seed % 2 == 0 && random.chance(0.5) ? 5 : 3;
+        Story story = new Story(seed, size);
+        List<String> running = new ArrayList<>(List.of("a", "b", "c", "d", "e").subList(0, size));
+        for (long steps = random.between(2, 10); steps > 0 || running.size() != size / 2 + 1; steps--) {
+            String who = RandomSchedules.name(random.below(size));
+            long pauseMillis = random.between(1, 800) >> random.below(5);
+            if (running.remove(who)) {
+                story.then(new Fault.Kill(who, random.chance(0.5), Fault.DiskFate.KEPT, -1), pauseMillis + 1);
+            } else {
+                running.add(who);
+                story.then(new Fault.Join(who), pauseMillis + 1);
+            }
+        }
+        story.pause(3_000).serves(running.get(0)).run();
+    }
+
+    /** Steps in virtual time, under a constant load and with all of the simulator's checkers. */
+    private static final class Story implements Application {
+
+        private static final long STEP_MILLIS = 700;
+        private static final long RECOVERY_MILLIS = 2_500;
+
+        private record Step(long atMillis, String node, Consumer<Group> action) {}
+
+        private final Schedule schedule;
+        private final List<Schedule.Timed> faults = new ArrayList<>();
+        private final List<Step> steps = new ArrayList<>();
+        private final List<String> problems = new ArrayList<>();
+        private final Map<String, Process> processes = new TreeMap<>();
+        private long nowMillis = 100;
+
+        Story(long seed, int size) {
+            schedule = Schedule.quiet(seed, size)
+                    .policy(seed % 2 == 0 ? View.Policy.STATIC : View.Policy.MAJORITY)
+                    .settings(Map.of("storage", "durable", "election.timeout.ms", "150"));
+        }
+
+        Story pause(long millis) {
+            nowMillis += millis;
+            return this;
+        }
+
+        Story then(Fault fault, long pauseMillis) {
+            faults.add(new Schedule.Timed(nowMillis, fault));
+            return pause(pauseMillis);
+        }
+
+        Story then(Fault fault) {
+            return then(fault, STEP_MILLIS);
+        }
+
+        Story kill(String node) {
+            return then(new Fault.Kill(node, true, Fault.DiskFate.KEPT, -1));
+        }
+
+        Story start(String node) {
+            return then(new Fault.Join(node));
+        }
+
+        Story serves(String node) {
+            return pause(RECOVERY_MILLIS)
+                    .expect(
+                            node,
+                            "a receipt",
+                            group -> group.submit(ByteBuffer.allocate(1)),
+                            Outcome.Done.class::isInstance);
+        }
+
+        Story doesNotServe(String node) {
+            return pause(STEP_MILLIS)
+                    .expect(
+                            node,
+                            "no receipt",
+                            group -> group.submit(ByteBuffer.allocate(1)),
+                            outcome -> !(outcome instanceof Outcome.Done));
+        }
+
+        Story changes(String node, String remove, String add) {
+            return expect(
+                    node,
+                    "other voters",
+                    group -> group.changeVoters(names(remove), names(add)),
+                    Outcome.Done.class::isInstance);
+        }
+
+        Story isRefused(String node, String remove, String add, String why) {
+            return expect(
+                    node,
+                    why,
+                    group -> group.changeVoters(names(remove), names(add)),
+                    outcome -> outcome instanceof Outcome.NotExecuted
+                            && outcome.toString().contains(why));
+        }
+
+        Story hasVoters(String node, String voters) {
+            return has(
+                    node,
+                    status -> status.voters().stream()
+                            .map(VoterId::name)
+                            .collect(Collectors.toSet())
+                            .equals(names(voters)));
+        }
+
+        Story has(String node, Predicate<Group.Status> isRight) {
+            return expect(
+                    node,
+                    "another status",
+                    group -> CompletableFuture.completedFuture(group.status()),
+                    outcome -> isRight.test((Group.Status) outcome.orThrow()));
+        }
+
+        private static Set<String> names(String text) {
+            return text.isEmpty() ? Set.of() : Set.of(text.split(" "));
+        }
+
+        private Story expect(
+                String node,
+                String what,
+                Function<Group, CompletableFuture<?>> request,
+                Predicate<Outcome<?>> isRight) {
+            AtomicReference<Outcome<?>> outcome = new AtomicReference<>(new Outcome.Unknown<>("no answer"));
+            steps.add(new Step(nowMillis, node, group -> {
+                var unused = Outcome.of(request.apply(group)).thenAccept(outcome::set);
+            }));
+            long dueMillis = pause(STEP_MILLIS).nowMillis;
+            steps.add(new Step(dueMillis, node, group -> {
+                if (!isRight.test(outcome.get())) {
+                    problems.add("at " + dueMillis + " ms, " + node + " expected " + what + ", but got " + outcome
+                            + ". " + group.stateDetail());
+                }
+            }));
+            return pause(10);
+        }
+
+        @Override
+        public boolean changesVoters() {
+            return true;
+        }
+
+        @Override
+        public void started(Process process) {
+            processes.put(process.name(), process);
+        }
+
+        @Override
+        public void founded(VirtualClock clock) {
+            for (Step step : List.copyOf(steps)) {
+                clock.after(step.atMillis() * VirtualClock.MILLI, () -> {
+                    Process process = Objects.requireNonNull(processes.get(step.node()));
+                    process.after(0, () -> {
+                        steps.remove(step);
+                        step.action().accept(process.group());
+                    });
+                });
+            }
+        }
+
+        void run() {
+            Schedule whole =
+                    schedule.load(new Schedule.Load(nowMillis, 60_000, 600, 1)).alsoFaults(faults);
+            SimResult result = ClusterSim.runOnce(PLAN, whole, Trace.none(), this);
+            assertEquals(List.of(), problems, "seed " + schedule.seed());
+            result.orThrow("FixedVotersTest");
+            assertEquals(List.of(), steps, "steps that did not run");
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package org.consort.quorum;
+
+import java.util.List;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.spi.protocol.VoterSet;
+
+/**
+ * Decides who gets a vote in a new durable group without an operator: the configured members under a static policy, and otherwise the first three
+ * nodes.
+ */
+final class InitialVoters {
+
+    private static final int DEFAULT_COUNT = 3;
+
+    private InitialVoters() {}
+
+    /** The voters of a group that is founded, forced, or moved to disk in this view. */
+    static VoterSet of(View view) {
+        List<VoterId> ids = view.members().stream().map(VoterId::of).toList();
+        return new VoterSet(ids, !areComplete(ids, view));
+    }
+
+    static boolean areComplete(List<VoterId> voters, View view) {
+        return view.policy() == View.Policy.STATIC
+                ? configured(voters, view) == view.quorumOf().size()
+                : voters.size() >= DEFAULT_COUNT;
+    }
+
+    /** Whether these voters, which are not complete, lack the node of this name. */
+    static boolean lack(List<VoterId> voters, String name, View view) {
+        return voters.stream().noneMatch(voter -> voter.name().equals(name))
+                && (view.policy() != View.Policy.STATIC || view.quorumOf().contains(name));
+    }
+
+    /** Whether a new group has to wait for more of its configured members before it accepts submissions. */
+    static boolean areTooFew(VoterSet voters, View view) {
+        return (voters.isOpen() || voters.ids().isEmpty())
+                && view.policy() == View.Policy.STATIC
+                && View.forces(view.line()) == 0
+                && configured(voters.ids(), view)
+                        < Quorum.majorityOf(view.quorumOf().size());
+    }
+
+    private static long configured(List<VoterId> voters, View view) {
+        return voters.stream()
+                .filter(voter -> view.quorumOf().contains(voter.name()))
+                .count();
+    }
+}
