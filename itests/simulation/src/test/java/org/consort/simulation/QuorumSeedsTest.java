@@ -126,4 +126,10 @@ class QuorumSeedsTest {
     void whole_nodes_pass_fresh_seeds() {
         Seeds.fresh("quorum WORLD", 4).forEach(QuorumRuns.WORLD::pass);
     }
+
+    /** The leader and a joiner died. They may have committed the joiner's view, and more, so the third member rightly waits. */
+    @Test
+    void a_joiner_whose_view_may_be_committed_counts_as_a_voter() {
+        QuorumRuns.BARE.pass(1841798581482682L);
+    }
 }

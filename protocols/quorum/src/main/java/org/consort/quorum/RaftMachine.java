@@ -316,7 +316,8 @@ final class RaftMachine {
         all.put("quorum.role", term.role().name().toLowerCase(java.util.Locale.ROOT));
         all.put("quorum.term", String.valueOf(term.number()));
         all.put("quorum.leader", term.leader().map(MemberId::toString).orElse("none"));
-        all.put("quorum.voters", log.config().toString());
+        // Without a leader, this member has to assume that the joiner in its last view has a vote.
+        all.put("quorum.voters", (term.hasLeader() ? log.config() : log.nextConfig()).toString());
         all.put("quorum.last", log.lastTerm() + "." + log.last());
         all.put("quorum.committed", String.valueOf(delivery.committed()));
         all.put("quorum.kept.bytes", String.valueOf(log.bytes()));
