@@ -23,7 +23,7 @@ class FoundingTest {
                     .with("found", "always"));
 
     @Test
-    void a_new_store_serves_clients_once_a_majority_has_joined() throws Exception {
+    void a_new_store_serves_clients_once_its_members_have_joined() throws Exception {
         try (EtcdServer server = EtcdServer.start(consort.group("a"), Map.of("port", "0"));
                 TestClient client = new TestClient(server)) {
             TestClient.assertFails(EtcdError.NO_LEADER, () -> client.put("k", "v"));
@@ -31,7 +31,8 @@ class FoundingTest {
             assertEquals(503, health(server));
 
             consort.start("b");
-            consort.awaitView("a", "b");
+            consort.start("c");
+            consort.awaitView("a", "b", "c");
             client.put("k", "v");
             assertEquals(200, health(server));
         }

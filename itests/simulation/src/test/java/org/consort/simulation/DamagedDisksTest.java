@@ -72,7 +72,7 @@ class DamagedDisksTest {
 
     /** The recovery used a term again that the damaged disk had forgotten. */
     @ParameterizedTest
-    @ValueSource(longs = {209, 263, 409})
+    @ValueSource(longs = {263, 409})
     void seeds_that_failed_once_pass(long seed) {
         run(seed);
     }

@@ -178,6 +178,103 @@ class FixedVotersTest {
                 .run();
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void a_voter_with_a_full_disk_does_not_keep_a_healthy_one_out(long seed) {
+        new Story(seed, 3)
+                .then(new Fault.DiskFull("b", 60_000), 1)
+                .kill("c")
+                .start("c")
+                .pause(4_000)
+                .serves("c")
+                .run();
+    }
+
+    @Test
+    void a_change_that_too_few_disks_can_store_does_not_stop_the_group() {
+        new Story(2, 3)
+                .then(new Fault.DiskFull("c", 60_000))
+                .expect(
+                        "a",
+                        "no change",
+                        group -> group.changeVoters(Set.of("b"), Set.of()),
+                        outcome -> !outcome.isDone())
+                .serves("a")
+                .hasVoters("a", "a b c")
+                .run();
+    }
+
+    @Test
+    void a_group_that_returns_to_disk_does_not_wait_for_its_founders() {
+        ProtocolStack quorum = ProtocolStack.of("quorum");
+        new Story(2, 3)
+                .start("d")
+                .start("e")
+                .changes("c", "a b", "d e")
+                .then(new Fault.Leave("a"))
+                .then(new Fault.Leave("b"))
+                .then(new Fault.Restack("c", quorum.with("storage", "memory")))
+                .then(new Fault.Restack("c", quorum.with("storage", "durable")))
+                .serves("c")
+                .has("d", Group.Status::isHealthy)
+                .run();
+    }
+
+    @Test
+    void the_only_voter_can_leave_its_learners() {
+        new Story(2, 3)
+                .changes("a", "b c", "")
+                .then(new Fault.Leave("a"))
+                .has("a", status -> status.state() == Group.State.LEFT)
+                .start("a")
+                .serves("b")
+                .run();
+    }
+
+    @Test
+    void no_write_is_acknowledged_before_all_configured_members_vote() {
+        List<Integer> voters = new ArrayList<>();
+        ClusterSim.runOnce(PLAN, new Story(2, 5).schedule, Trace.none(), process -> {
+                    Group group = process.group();
+                    var unused = group.joined()
+                            .thenCompose(view -> group.submit(ByteBuffer.allocate(1)))
+                            .thenRun(() -> voters.add(group.status().voters().size()));
+                })
+                .orThrow("FixedVotersTest");
+        assertEquals(List.of(5, 5, 5, 5, 5), voters);
+    }
+
+    /** The founder's log begins with a stretch in which it is the only voter. */
+    @Test
+    void a_founder_that_has_lost_the_end_of_its_log_does_not_resume_alone() {
+        for (long seed = 1; seed <= 12; seed++) {
+            new Story(seed, 3)
+                    .then(new Fault.Kill("b", true, Fault.DiskFate.KEPT, -1), 0)
+                    .then(new Fault.Kill("c", true, Fault.DiskFate.KEPT, -1), 0)
+                    .then(new Fault.Kill("a", true, Fault.DiskFate.ZEROED, 1))
+                    .has("a", status -> status.view().isEmpty())
+                    .kill("a")
+                    .start("b")
+                    .start("c")
+                    .pause(500)
+                    .run();
+        }
+    }
+
+    @Test
+    void a_voter_that_has_caught_up_keeps_recovering_when_it_meets_a_blocked_member() {
+        new Story(2, 5)
+                .kill("c")
+                .pause(1_000)
+                .then(new Fault.Pause("d", 4_000))
+                .kill("b")
+                .kill("e")
+                .start("c")
+                .pause(2_000)
+                .serves("c")
+                .run();
+    }
+
     static Stream<Seeds.Chunk> chunks() {
         return Seeds.chunks(50);
     }
@@ -306,7 +403,7 @@ class FixedVotersTest {
             return text.isEmpty() ? Set.of() : Set.of(text.split(" "));
         }
 
-        private Story expect(
+        Story expect(
                 String node,
                 String what,
                 Function<Group, CompletableFuture<?>> request,

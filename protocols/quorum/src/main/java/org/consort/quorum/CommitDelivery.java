@@ -5,6 +5,7 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.GatedContext;
+import org.consort.spi.protocol.VoterSet;
 
 /** Delivers committed entries in order, and broadcast blocks as soon as they are seen. */
 final class CommitDelivery {
@@ -27,7 +28,7 @@ final class CommitDelivery {
     private long nextIndex;
     private boolean isWitness;
     private long recoveredCommit;
-    private boolean hasTooFewVoters;
+    private boolean isFounding;
 
     CommitDelivery(RaftContext context, PendingBlocks pending) {
         this.self = context.self();
@@ -52,14 +53,14 @@ final class CommitDelivery {
 
     private void reportVoters(VoterConfiguration stored) {
         if (durable.isDurable()) {
-            hasTooFewVoters = InitialVoters.areTooFew(stored.disks(), view);
+            isFounding = stored.voters().isEmpty() || stored.stage() == VoterSet.Stage.FOUNDING;
             host.voters(stored.disks());
         }
     }
 
-    /** See {@link InitialVoters#areTooFew}. */
-    boolean hasTooFewVoters() {
-        return hasTooFewVoters;
+    /** Whether the group is, or may be, at {@link VoterSet.Stage#FOUNDING}. */
+    boolean isFounding() {
+        return isFounding;
     }
 
     /** The position up to which the records of an earlier process show the log to be committed. */

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.spi.protocol.VoterSet;
+import org.consort.spi.protocol.VoterSet.Stage;
 
 /**
  * Decides who gets a vote in a new durable group without an operator: the configured members under a static policy, and otherwise the first three
@@ -18,7 +19,12 @@ final class InitialVoters {
     /** The voters of a group that is founded, forced, or moved to disk in this view. */
     static VoterSet of(View view) {
         List<VoterId> ids = view.members().stream().map(VoterId::of).toList();
-        return new VoterSet(ids, !areComplete(ids, view));
+        boolean isStatic = view.policy() == View.Policy.STATIC;
+        boolean hasOutgrownItsNames = isStatic && ids.size() > 1 && configured(ids, view) < ids.size();
+        if (hasOutgrownItsNames || areComplete(ids, view)) {
+            return new VoterSet(ids, Stage.FIXED);
+        }
+        return new VoterSet(ids, isStatic && view.number() == 1 ? Stage.FOUNDING : Stage.GROWING);
     }
 
     static boolean areComplete(List<VoterId> voters, View view) {
@@ -31,15 +37,6 @@ final class InitialVoters {
     static boolean lack(List<VoterId> voters, String name, View view) {
         return voters.stream().noneMatch(voter -> voter.name().equals(name))
                 && (view.policy() != View.Policy.STATIC || view.quorumOf().contains(name));
-    }
-
-    /** Whether a new group has to wait for more of its configured members before it accepts submissions. */
-    static boolean areTooFew(VoterSet voters, View view) {
-        return (voters.isOpen() || voters.ids().isEmpty())
-                && view.policy() == View.Policy.STATIC
-                && View.forces(view.line()) == 0
-                && configured(voters.ids(), view)
-                        < Quorum.majorityOf(view.quorumOf().size());
     }
 
     private static long configured(List<VoterId> voters, View view) {

@@ -90,6 +90,10 @@ final class LeaderElection implements VotePredicate {
         noticeLoss(nowNanos);
         noticeNews(nowNanos);
         if (!context.durable().trouble().isEmpty()) {
+            if (term.hasLeader() && !hearsLeader(context.self(), false, nowNanos)) {
+                // Otherwise it would never report the stall, and would keep accepting joiners.
+                term.rest();
+            }
             // A member that could not store its own vote does not become a candidate.
             dueNanos = Math.max(dueNanos, nowNanos + AGAIN_NANOS);
         }

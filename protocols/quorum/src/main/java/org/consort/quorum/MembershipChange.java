@@ -6,12 +6,16 @@ import java.util.Optional;
 import org.consort.Member;
 import org.consort.View;
 import org.consort.VoterId;
+import org.consort.spi.protocol.VoterSet;
+import org.consort.spi.protocol.VoterSet.Stage;
 
 /**
  * Changes the members and voters of the group, at the leader: one step at a time, each a log entry. In memory, every voter
  * is a member: it loses its vote before it is removed. On disk, the voters are fixed, and members come and go without changing them.
  */
 final class MembershipChange {
+
+    private static final long PROBE_NANOS = 2_000_000_000L;
 
     private final RaftContext context;
     private final RaftLog log;
@@ -24,6 +28,11 @@ final class MembershipChange {
     private long settledAt = -1;
     private long settledStatus = -1;
     private String obstacle = "";
+
+    /** The position of an empty entry that shows whose disks work, for a request that is repeated by {@link #probeUntilNanos}. */
+    private long probeAt;
+
+    private long probeUntilNanos = Long.MIN_VALUE;
 
     MembershipChange(RaftContext context, CommitDelivery delivery, Leader leader) {
         this.context = context;
@@ -52,16 +61,29 @@ final class MembershipChange {
     }
 
     /** See {@link org.consort.spi.protocol.Protocol#changeVoters}. */
-    void request(List<VoterId> expected, List<VoterId> wanted) {
-        if (mayChange()
-                && !log.config().isJoint()
-                && log.storedConfig().disks().ids().equals(expected)) {
-            askFixed(wanted, false);
+    void request(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
+        VoterSet now = log.storedConfig().disks();
+        if (!mayChange()
+                || log.config().isJoint()
+                || !now.ids().equals(expected)
+                || now.equals(new VoterSet(wanted, Stage.FIXED))) {
+            return;
+        }
+        // A joint configuration can't be withdrawn. If too few disks could store it, it would stop the group.
+        if (nowNanos > probeUntilNanos) {
+            leader.append(EntryContent.Nothing.AT_ALL);
+            probeAt = log.last();
+        }
+        probeUntilNanos = nowNanos + PROBE_NANOS;
+        VoterConfiguration joint = log.bound(VoterConfiguration.ofDisks(wanted, expected, Stage.FIXED));
+        if (context.quorum().of(joint, voter -> voter == context.ordinal() || leader.matched(voter) >= probeAt)
+                && askFixed(wanted, Stage.FIXED)) {
+            probeUntilNanos = Long.MIN_VALUE;
         }
     }
 
     /** Starts the transition to other fixed voters, if the new ones have caught up. Returns true if it did. */
-    private boolean askFixed(List<VoterId> wanted, boolean isOpen) {
+    private boolean askFixed(List<VoterId> wanted, Stage stage) {
         List<VoterId> now = log.storedConfig().disks().ids();
         for (VoterId voter : wanted) {
             if (!now.contains(voter)
@@ -71,7 +93,7 @@ final class MembershipChange {
                 return false;
             }
         }
-        VoterConfiguration joint = VoterConfiguration.ofDisks(wanted, now, isOpen);
+        VoterConfiguration joint = VoterConfiguration.ofDisks(wanted, now, stage);
         if (!isAvailable(log.bound(joint))) {
             return false;
         }
@@ -88,8 +110,8 @@ final class MembershipChange {
         VoterConfiguration stored = log.storedConfig();
         List<VoterId> voters = stored.settled().disks().ids();
         if (stored.isJoint()) {
-            boolean isOpen = stored.isOpen() && !InitialVoters.areComplete(voters, log.view());
-            leader.append(new EntryContent.ConfigurationEntry(VoterConfiguration.ofDisks(voters, List.of(), isOpen)));
+            Stage stage = InitialVoters.areComplete(voters, log.view()) ? Stage.FIXED : stored.stage();
+            leader.append(new EntryContent.ConfigurationEntry(VoterConfiguration.ofDisks(voters, List.of(), stage)));
             return true;
         }
         if (!log.config().has(context.ordinal())) {
@@ -99,12 +121,12 @@ final class MembershipChange {
             return false;
         }
         boolean waits = false;
-        for (Member member : stored.isOpen() ? log.view().members() : List.<Member>of()) {
+        for (Member member : stored.stage() != Stage.FIXED ? log.view().members() : List.<Member>of()) {
             if (InitialVoters.lack(voters, member.name(), log.view())) {
                 waits = true;
                 List<VoterId> more = new ArrayList<>(voters);
                 more.add(VoterId.of(member));
-                if (askFixed(more, true)) {
+                if (askFixed(more, stored.stage())) {
                     return true;
                 }
             }

@@ -155,7 +155,7 @@ final class QuorumProtocol implements Protocol {
 
     @Override
     public void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
-        machine().changeVoters(expected, wanted);
+        machine().changeVoters(expected, wanted, nowNanos);
         machine().turn(nowNanos);
     }
 

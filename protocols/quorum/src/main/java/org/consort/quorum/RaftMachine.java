@@ -120,7 +120,7 @@ final class RaftMachine {
                 0,
                 epochStart.nextIndex(),
                 view,
-                VoterConfiguration.ofDisks(voters.ids(), List.of(), voters.isOpen()));
+                VoterConfiguration.ofDisks(voters.ids(), List.of(), voters.stage()));
     }
 
     void begin(List<Block> pending, long nowNanos) {
@@ -144,7 +144,7 @@ final class RaftMachine {
 
     boolean accepts() {
         return !leaving
-                && !delivery.hasTooFewVoters()
+                && !delivery.isFounding()
                 && pendingBlocks.bytes() < context.settings().windowBytes()
                 && log.bytes() < context.settings().logBytes()
                 && durable.waitingBytes() < context.settings().logBytes();
@@ -181,9 +181,9 @@ final class RaftMachine {
         }
     }
 
-    void changeVoters(List<VoterId> expected, List<VoterId> wanted) {
+    void changeVoters(List<VoterId> expected, List<VoterId> wanted, long nowNanos) {
         if (changes != null && durable.isDurable()) {
-            changes.request(expected, wanted);
+            changes.request(expected, wanted, nowNanos);
         }
     }
 
@@ -393,10 +393,19 @@ final class RaftMachine {
     }
 
     private void goIfAlone() {
-        if (leaving && delivery.view().size() == 1 && log.view().size() == 1) {
+        if (leaving && (delivery.view().size() == 1 && log.view().size() == 1 || isOnlyFixedVoter())) {
             context.host()
                     .excluded(delivery.isWitness() ? CommitDelivery.LEFT_OUT : "this member left as the last member");
         }
+    }
+
+    /** Nobody could take over from such a member, so it leaves without a view once its blocks are delivered. */
+    private boolean isOnlyFixedVoter() {
+        return durable.isDurable()
+                && term.isLeading()
+                && log.config().withAbsent().size() == 1
+                && log.config().has(context.ordinal())
+                && pendingBlocks.bytes() == 0;
     }
 
     /**

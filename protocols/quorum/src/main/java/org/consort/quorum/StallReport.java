@@ -11,6 +11,8 @@ final class StallReport implements VotePredicate {
     private final EpochRecovery recovery;
     private final long timeoutNanos;
     private long leaderlessNanos;
+    private long committed;
+    private long progressNanos;
     private String why = "";
 
     StallReport(RaftContext context, CommitDelivery delivery, EpochRecovery recovery, long timeoutNanos) {
@@ -38,6 +40,12 @@ final class StallReport implements VotePredicate {
     void look(boolean leaderIsStuck, String obstacle, long nowNanos) {
         if (context.term().hasLeader()) {
             leaderlessNanos = nowNanos;
+        }
+        if (!context.term().isLeading()
+                || committed != delivery.committed()
+                || committed == context.log().last()) {
+            committed = delivery.committed();
+            progressNanos = nowNanos;
         }
         boolean follows = context.term().hasLeader() && !context.term().isLeading();
         why = follows ? ofLeader(leaderIsStuck) : ofDisk(why(obstacle, nowNanos));
@@ -67,6 +75,10 @@ final class StallReport implements VotePredicate {
         if (context.log().base().isUnknown()) {
             return leaderless ? "waiting for a leader to tell this joiner where its log begins" : "";
         }
+        if (context.durable().isDurable() && nowNanos - progressNanos > timeoutNanos && lacksVoter()) {
+            // A voter whose disk fails still answers, so only the missing ones can help.
+            return "too few of the voters " + context.log().config().names() + " are storing entries";
+        }
         if (context.term().isLeading()
                 && obstacle.isEmpty()
                 && context.status().isCalm(context.log().view())
@@ -81,6 +93,13 @@ final class StallReport implements VotePredicate {
             return obstacle.isEmpty() ? "" : obstacle + "; waiting for " + missing();
         }
         return leaderless ? "no leader has been elected yet" : "";
+    }
+
+    private boolean lacksVoter() {
+        return context.log().config().withAbsent().stream()
+                .anyMatch(voter -> voter.isAbsent()
+                        || !delivery.view().contains(voter.id())
+                        || context.status().isGone(voter.id()));
     }
 
     private String ofDisk(String other) {

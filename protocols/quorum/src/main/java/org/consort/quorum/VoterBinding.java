@@ -39,7 +39,7 @@ final class VoterBinding {
     }
 
     VoterConfiguration bind(VoterConfiguration disks) {
-        return new VoterConfiguration(bind(disks.voters()), bind(disks.former()), disks.isOpen());
+        return new VoterConfiguration(bind(disks.voters()), bind(disks.former()), disks.stage());
     }
 
     private List<Voter> bind(List<Voter> disks) {

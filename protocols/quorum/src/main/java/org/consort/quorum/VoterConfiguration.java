@@ -9,15 +9,16 @@ import org.consort.VoterId;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.VoterSet;
+import org.consort.spi.protocol.VoterSet.Stage;
 
 /**
  * The voters of the group. A joint configuration (§4.3) needs a quorum of the voters and one of the former voters.
  *
  * @param voters those whose votes count
  * @param former empty, unless it is joint
- * @param isOpen see {@link VoterSet#isOpen}
+ * @param stage see {@link VoterSet#stage}
  */
-record VoterConfiguration(List<Voter> voters, List<Voter> former, boolean isOpen) {
+record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
 
     static final int VOTER_LIMIT = 255;
 
@@ -30,12 +31,12 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, boolean isOpen
     }
 
     VoterConfiguration(List<Voter> voters, List<Voter> former) {
-        this(voters, former, false);
+        this(voters, former, Stage.FIXED);
     }
 
     /** A configuration of fixed voters, as the log has it. */
-    static VoterConfiguration ofDisks(List<VoterId> voters, List<VoterId> former, boolean isOpen) {
-        return new VoterConfiguration(numbered(voters), numbered(former), isOpen);
+    static VoterConfiguration ofDisks(List<VoterId> voters, List<VoterId> former, Stage stage) {
+        return new VoterConfiguration(numbered(voters), numbered(former), stage);
     }
 
     private static List<Voter> numbered(List<VoterId> disks) {
@@ -52,7 +53,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, boolean isOpen
         for (Voter voter : isJoint() ? former : voters) {
             ids.add(new VoterId(voter.id().name(), voter.id().incarnation()));
         }
-        return new VoterSet(ids, isOpen);
+        return new VoterSet(ids, stage);
     }
 
     /** All members of a view vote. */
@@ -141,14 +142,16 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, boolean isOpen
     void write(Frame frame) {
         write(frame, voters);
         write(frame, former);
-        frame.putByte(isOpen ? 1 : 0);
+        frame.putByte(stage.ordinal());
     }
 
     static VoterConfiguration read(ByteReader in) {
         List<Voter> voters = readVoters(in);
         List<Voter> former = readVoters(in);
         in.check(!voters.isEmpty(), "a configuration without voters");
-        return new VoterConfiguration(voters, former, in.getFlag());
+        int stage = in.getByte();
+        in.check(stage < Stage.values().length, "an unknown stage of the voters");
+        return new VoterConfiguration(voters, former, Stage.values()[stage]);
     }
 
     private static void write(Frame frame, List<Voter> voters) {

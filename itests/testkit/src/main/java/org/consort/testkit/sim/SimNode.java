@@ -197,6 +197,10 @@ final class SimNode {
         isAskingForVote = true;
         Set<String> self = Set.of(process.name());
         process.simThread(() -> {}).postAfter(OPERATOR_DELAY_NANOS, () -> {
+            if (!lacksVote()) {
+                isAskingForVote = false;
+                return;
+            }
             boolean replaces = group.status().voters().stream().anyMatch(voter -> self.contains(voter.name()));
             Outcome.of(group.changeVoters(replaces ? self : Set.of(), self)).thenRun(() -> isAskingForVote = false);
         });

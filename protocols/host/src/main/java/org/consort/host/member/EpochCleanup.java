@@ -52,7 +52,8 @@ final class EpochCleanup implements MembershipListener {
     void tick() {
         boolean none = epochs.retired() == 0 && !recovery.isServing() && !paths.isLeaving() && !storage.hasOlder();
         boolean awaited = storage.isAwaited();
-        if (none || !awaited && !storage.hasBegun()) {
+        // A node that has caught up has an older log, but still needs its recovery.
+        if (none || recovery.hasLog() || !awaited && !storage.hasBegun()) {
             return;
         }
         for (Peer peer : peers.members()) {

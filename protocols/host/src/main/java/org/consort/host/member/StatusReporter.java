@@ -99,7 +99,7 @@ final class StatusReporter implements MembershipListener {
     }
 
     private static String voterWarning(VoterSet voters, View view) {
-        Set<String> missing = new TreeSet<>(voters.isOpen() ? view.quorumOf() : List.of());
+        Set<String> missing = new TreeSet<>(voters.awaited(view));
         missing.removeIf(name -> view.member(name).isPresent());
         voters.ids().stream()
                 .filter(voter -> voter.memberOf(view).isEmpty())
@@ -112,7 +112,7 @@ final class StatusReporter implements MembershipListener {
                 .findFirst()
                 .map(name -> name + " runs with another disk. If the old one is lost, run 'consort voters replace "
                         + name + "'")
-                .orElse("Start the missing nodes, or see docs/voters.md");
+                .orElse("Start the missing nodes, or replace them with 'consort voters'");
         return "missing voters: " + String.join(", ", missing) + ". Further failures that the group can bear: "
                 + view.failureTolerance(voters.ids()) + ". " + advice;
     }

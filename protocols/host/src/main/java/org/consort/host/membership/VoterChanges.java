@@ -21,6 +21,7 @@ import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +100,7 @@ public final class VoterChanges {
     private Optional<String> wrongName(Set<String> remove, Set<String> add, List<VoterId> wanted) {
         List<String> voters = names(state.voters().ids());
         for (String name : new TreeSet<>(remove)) {
-            if (!voters.contains(name)) {
+            if (!voters.contains(name) && !state.voters().awaited(state.view()).contains(name)) {
                 return Optional.of("'" + name + "' is not a voter. The voters are " + String.join(", ", voters));
             }
         }
@@ -146,7 +147,7 @@ public final class VoterChanges {
             return;
         }
         List<VoterId> voters = state.voters().ids();
-        if (voters.equals(open.wanted())) {
+        if (voters.equals(open.wanted()) && state.voters().stage() == VoterSet.Stage.FIXED) {
             request = null;
             settle(open.outcome(), new Outcome.Done<>(Receipt.NONE, voters));
         } else if (!voters.equals(open.expected()) || nowNanos >= open.untilNanos()) {
