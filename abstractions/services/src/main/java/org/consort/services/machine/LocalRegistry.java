@@ -39,6 +39,8 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
     /** The states that earlier incarnations had, until the node has joined again. Its sponsor may not have them. */
     private final Map<String, ReplicatedService> retained = new ConcurrentHashMap<>();
+    /** The fields of the {@link ObjectProgress} of each service's last object. */
+    private volatile Map<String, Map<String, Object>> kept = new ConcurrentHashMap<>();
 
     /**
      * Creates an empty registry.
@@ -50,6 +52,12 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         super(new ServiceCounters());
         this.algorithms = algorithms;
         this.active = active;
+    }
+
+    /** Continues with the objects of earlier versions of the bundle. */
+    @SuppressWarnings("unchecked")
+    void attach(Map<String, Object> shared) {
+        kept = (Map<String, Map<String, Object>>) shared.computeIfAbsent("objects", key -> kept);
     }
 
     @Override
@@ -108,17 +116,22 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         }
         ValueEncoding encoding = spec.encoding().orElse(plain);
         new ServiceInterface(spec.type()).check(encoding);
-        RegisteredObject object = new RegisteredObject(spec, encoding, running, active);
+        ObjectProgress progress = ObjectProgress.of(kept, spec.name(), spec.object());
+        RegisteredObject object = new RegisteredObject(spec, encoding, running, active, progress);
         RegisteredObject present = registered.merge(spec.name(), object, (old, next) -> old);
         if (present != object && !present.replace(object)) {
             throw new IllegalStateException(
                     "service '" + spec.name() + "' already has an object on this node; close its registration first");
         }
+        if (present == object) {
+            kept.put(spec.name(), progress.fields());
+        }
         spec.encoding().ifPresent(own -> encodings.put(own.name(), own));
         tell(spec.name());
         return () -> {
             if (present.latest() == object && registered.remove(spec.name(), present)) {
-                present.live().completeExceptionally(new IllegalStateException("its registration was closed"));
+                present.close();
+                kept.values().removeIf(ObjectProgress::isStale);
                 tell(spec.name());
             }
         };

@@ -185,6 +185,8 @@ final class ObjectExecutor {
         try {
             step.run();
         } catch (IOException | RuntimeException | Error e) {
+            // The step may have changed the object without recording it.
+            executed.clear();
             String why = "its object failed in a method that must not fail: " + e;
             tell(() -> service.failed(this, why));
         }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.spi.replication.ValueEncoding;
@@ -13,14 +14,18 @@ import org.consort.spi.replication.ValueEncoding;
 final class RegisteredObject {
 
     private static final int AWAITING_CALLS = 1 << 10;
+    private static final String SERVICE_ID = "endpoint.service.id";
+    private static final String OPEN = "open";
+    private static final String CLOSED = "closed";
 
     private final ServiceSpec<?> spec;
     private final ValueEncoding encoding;
     private final Invoker invoker;
-    private final SequentialExecutor executor = new SequentialExecutor();
+    private final SequentialExecutor executor;
     private final SequentialExecutor calls = new SequentialExecutor();
-    private final ExecutedCalls executed = new ExecutedCalls();
-    private final AtomicBoolean diverged = new AtomicBoolean();
+    private final ExecutedCalls executed;
+    private final AtomicBoolean diverged;
+    private final AtomicReference<Object> registration;
     private volatile CompletableFuture<ServiceInfo> live = new CompletableFuture<>();
     private final ServiceProperties properties;
     private final Map<String, Integer> methods;
@@ -28,7 +33,11 @@ final class RegisteredObject {
     private volatile String why = "";
 
     RegisteredObject(
-            ServiceSpec<?> spec, ValueEncoding encoding, Map<Thread, RunningCall> running, Map<Thread, String> active) {
+            ServiceSpec<?> spec,
+            ValueEncoding encoding,
+            Map<Thread, RunningCall> running,
+            Map<Thread, String> active,
+            ObjectProgress progress) {
         this.spec = spec;
         this.encoding = encoding;
         this.properties = ServiceProperties.of(spec.properties());
@@ -36,6 +45,20 @@ final class RegisteredObject {
         this.methods = !spec.stateless() && spec.algorithm().equals(ServiceSpec.ACTIVE)
                 ? MethodVersions.of(spec.type(), encoding)
                 : Map.of();
+        this.executor = new SequentialExecutor(progress);
+        this.executed = new ExecutedCalls(progress);
+        this.diverged = progress.field("diverged", new AtomicBoolean());
+        this.registration = progress.field("registration", new AtomicReference<>(CLOSED));
+        Object id = spec.properties().getOrDefault(SERVICE_ID, OPEN);
+        if (!id.equals(registration.getAndSet(id))) {
+            diverged.set(true);
+        }
+    }
+
+    /** The user may change the object from now on. That is not so for an exported OSGi service that returns with the same ID. */
+    void close() {
+        registration.updateAndGet(id -> id.equals(OPEN) ? CLOSED : id);
+        live.completeExceptionally(new IllegalStateException("its registration was closed"));
     }
 
     String name() {
@@ -70,7 +93,7 @@ final class RegisteredObject {
         return executed;
     }
 
-    /** Set if the member is ejected for this object's results. The object must then load the group's state. */
+    /** Set if the member is ejected for this object's results, or the user registers it anew. The object must then load the group's state. */
     AtomicBoolean diverged() {
         return diverged;
     }
@@ -79,7 +102,7 @@ final class RegisteredObject {
         return invoker;
     }
 
-    /** One executor for all incarnations of the member, so that a new one's operations run after those of the last one. */
+    /** One executor for all incarnations and bundle versions, so that a new one's operations run after those of the last one. */
     SequentialExecutor executor() {
         return executor;
     }

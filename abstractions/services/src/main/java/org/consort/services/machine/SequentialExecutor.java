@@ -11,8 +11,19 @@ final class SequentialExecutor {
     /** After this many tasks the worker is free for others. */
     private static final int TURN = 64;
 
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final Queue<Runnable> tasks;
+    private final AtomicInteger waiting;
+
+    SequentialExecutor() {
+        tasks = new ConcurrentLinkedQueue<>();
+        waiting = new AtomicInteger();
+    }
+
+    /** Shares its queue with the object's earlier executors. Their tasks refer to an old bundle only until they have run. */
+    SequentialExecutor(ObjectProgress progress) {
+        tasks = progress.field("tasks", new ConcurrentLinkedQueue<>());
+        waiting = progress.field("waiting", new AtomicInteger());
+    }
 
     /**
      * Adds a task.

@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
@@ -26,6 +27,11 @@ final class ServicesModel implements Model {
     @Override
     public StateMachine machine(StateMachineContext context) {
         return new ServicesStateMachine(context, registry);
+    }
+
+    @Override
+    public void attach(ConcurrentMap<String, Object> shared) {
+        registry.attach(shared);
     }
 
     @Override

@@ -32,6 +32,7 @@ record ExportedService(
     static final String CONFIGS = EXPORTED + "configs";
     static final String CONFIG = "consort.";
     static final String FRAMEWORK = "endpoint.framework.uuid";
+    static final String SERVICE_ID = "endpoint.service.id";
     static final String GROUP = "consort.group";
     static final String NAME = "consort.service";
     static final String STATELESS = "consort.service.stateless";
@@ -50,6 +51,7 @@ record ExportedService(
                         || OF_FRAMEWORK.contains(key));
         own.put(Intents.PROVIDED, Intents.provided(reference::getProperty).toArray(String[]::new));
         own.put(FRAMEWORK, framework);
+        own.put(SERVICE_ID, reference.getProperty(Constants.SERVICE_ID));
         return own;
     }
 

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.consort.Group;
 import org.consort.Member;
+import org.consort.MemberId;
 import org.consort.service.Services;
 import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
@@ -20,6 +23,8 @@ final class Cluster extends ModelCluster<Cluster.Node> {
 
     /** The models of the processes that are still running when their next incarnation begins. */
     private final Map<String, Model> running = new HashMap<>();
+
+    private final Map<MemberId, ConcurrentMap<String, Object>> shared = new HashMap<>();
 
     Cluster(int members) {
         super(members);
@@ -49,6 +54,12 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         return new Node(member);
     }
 
+    private Model newModel(Group group, Member member) {
+        Model model = new ServicesModel(group, algorithms(), ACTIVE);
+        model.attach(shared.computeIfAbsent(member.id(), id -> new ConcurrentHashMap<>()));
+        return model;
+    }
+
     private static Map<String, ReplicationAlgorithm> algorithms() {
         Map<String, ReplicationAlgorithm> algorithms = new TreeMap<>();
         ServiceLoader.load(ReplicationAlgorithm.class).forEach(each -> algorithms.put(each.name(), each));
@@ -62,8 +73,8 @@ final class Cluster extends ModelCluster<Cluster.Node> {
             super(
                     Cluster.this,
                     member,
-                    group -> Optional.ofNullable(running.remove(member.name()))
-                            .orElseGet(() -> new ServicesModel(group, algorithms(), ACTIVE)),
+                    group ->
+                            Optional.ofNullable(running.remove(member.name())).orElseGet(() -> newModel(group, member)),
                     ServicesStateMachine.class);
         }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consort.Registration;
@@ -13,8 +14,10 @@ import org.consort.service.Replicated;
 import org.consort.spi.service.JsonCall;
 import org.consort.spi.service.ServiceInvoker;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** No call is lost, skipped or repeated when members recover, replicas disappear, or the interface changes. */
+/** No call is lost, skipped or repeated when members recover or are updated, replicas disappear, or the interface changes. */
 class StateContinuityTest {
 
     private final Cluster cluster = new Cluster(2);
@@ -55,6 +58,88 @@ class StateContinuityTest {
         assertEquals(result, cluster.settled(((ServiceInvoker) cluster.at(0)).invoke(first)));
         assertEquals(3, add("c"));
         assertEquals(3, notes.executed);
+    }
+
+    private void update(NotesService object) {
+        cluster.replace(
+                0,
+                next -> next.services()
+                        .replicate(NotesService.class, "s", object)
+                        .active());
+        cluster.settle();
+    }
+
+    private Registration export(long serviceId) {
+        Registration registration = cluster.at(0)
+                .replicate(NotesService.class, "s", notes)
+                .properties(Map.of("endpoint.service.id", serviceId))
+                .active();
+        cluster.settle();
+        return registration;
+    }
+
+    @Test
+    void an_update_waits_for_the_running_call_and_repeats_none() {
+        PlainNotesService slow = new PlainNotesService() {
+            @Override
+            public int add(String text) {
+                int size = super.add(text);
+                if (executed == 2) {
+                    update(this);
+                }
+                return size;
+            }
+        };
+        replicate(0, NotesService.class, slow);
+        add("before");
+        int loads = slow.loads;
+
+        var running = cluster.at(1).proxy(NotesService.class, "s").addLater("running");
+        cluster.settle();
+
+        assertEquals(2, cluster.settled(running));
+        assertEquals(3, add("after"));
+        assertEquals(3, slow.executed);
+        assertEquals(loads, slow.loads);
+    }
+
+    @Test
+    void an_exported_service_that_an_update_withdraws_executes_only_the_calls_that_it_missed() {
+        Registration exported = export(7);
+        replicate(1, NotesService.class, new PlainNotesService());
+        add("before");
+
+        exported.close();
+        cluster.settle();
+        cluster.replace(0, next -> {});
+        add("missed");
+        export(7);
+
+        assertEquals(3, add("after"));
+        assertEquals(3, notes.executed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_object_that_its_user_registers_again_loads_the_state(boolean isExported) {
+        Registration first = isExported ? export(7) : replicate(0, NotesService.class, notes);
+        add("kept");
+        first.close();
+        notes.texts.clear();
+
+        var unused = isExported ? export(8) : replicate(0, NotesService.class, notes);
+
+        assertEquals(2, add("next"));
+    }
+
+    @Test
+    void another_object_loads_the_state_after_an_update() {
+        replicate(0, NotesService.class, notes);
+        add("kept");
+
+        update(new PlainNotesService());
+
+        assertEquals(2, add("next"));
     }
 
     @Test

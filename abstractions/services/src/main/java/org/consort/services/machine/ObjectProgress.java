@@ -1,0 +1,33 @@
+package org.consort.services.machine;
+
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What an object has executed, and is executing. The next version of the bundle continues with the same fields, so they have only JDK types.
+ * They outlive the registration, because an update withdraws exported OSGi services. They do not keep the object alive.
+ */
+record ObjectProgress(Map<String, Object> fields) {
+
+    private static final String OBJECT = "object";
+
+    /** The progress that is kept for this service, or a new one if that belongs to another object. */
+    static ObjectProgress of(Map<String, Map<String, Object>> kept, String service, Object object) {
+        Map<String, Object> last = kept.getOrDefault(service, Map.of());
+        if (last.get(OBJECT) instanceof WeakReference<?> owner && owner.get() == object) {
+            return new ObjectProgress(last);
+        }
+        return new ObjectProgress(new ConcurrentHashMap<>(Map.of(OBJECT, new WeakReference<>(object))));
+    }
+
+    /** Whether these fields belong to an object that no longer exists. */
+    static boolean isStale(Map<String, Object> fields) {
+        return fields.get(OBJECT) instanceof WeakReference<?> owner && owner.get() == null;
+    }
+
+    @SuppressWarnings("unchecked")
+    <T> T field(String name, T initial) {
+        return (T) fields.computeIfAbsent(name, key -> initial);
+    }
+}
