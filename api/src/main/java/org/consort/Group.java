@@ -232,6 +232,14 @@ public interface Group extends Messenger {
     CompletableFuture<Receipt> backup(OutputStream out);
 
     /**
+     * Writes a backup of some parts of one model, for a reader who may not see the rest. After a restore, everything else is empty.
+     *
+     * @param parts for the model {@code database}, each is a table's name or {@code TABLE/KEY}. Parts that don't exist are left out, as are locks
+     * @return as for {@link #backup(OutputStream)}. Also fails with {@link Outcome.Reason#REFUSED} if there is no such model, or it has no parts
+     */
+    CompletableFuture<Receipt> backup(OutputStream out, String model, Set<String> parts);
+
+    /**
      * Registers a listener until the registration is closed. The listener first receives the current view and the last reported state.
      * After that the listener gets every event. It may get one view twice.
      */

@@ -3,6 +3,8 @@ package org.consort.spi.model;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.Set;
 import org.consort.View;
 import org.consort.spi.protocol.Tally;
 
@@ -45,6 +47,11 @@ public interface StateMachine {
 
     /** Captures the current state. This must be fast; see {@link Snapshot}. */
     Snapshot snapshot();
+
+    /** Captures only the named parts of the state, for a partial backup. Empty if the model does not support that. */
+    default Optional<Snapshot> partialSnapshot(Set<String> parts) {
+        return Optional.empty();
+    }
 
     /**
      * Replaces the state with that of a snapshot. Called on a thread other than the group's, while no other method is called.

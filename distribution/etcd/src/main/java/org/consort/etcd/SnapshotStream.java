@@ -5,9 +5,12 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.consort.Outcome;
+import org.consort.Receipt;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.KeyRange;
 import org.consort.etcd.proto.SnapshotResponse;
@@ -17,14 +20,16 @@ final class SnapshotStream extends OutputStream {
     private static final long STALL_SECONDS = 60;
 
     private final Call call;
+    private final Store store;
 
     /** Gets a permit for each response that is sent, and one when the call ends. */
     private final Semaphore sent = new Semaphore(0);
 
     private volatile boolean isEnded;
 
-    private SnapshotStream(Call call) {
+    private SnapshotStream(Call call, Store store) {
         this.call = call;
+        this.store = store;
         call.whenEnded(() -> {
             isEnded = true;
             sent.release();
@@ -36,11 +41,9 @@ final class SnapshotStream extends OutputStream {
         call.await(store.currentUsers(), users -> {
             Access access = users.access(call.credentials());
             access.checkRoot();
-            if (!store.isOperator(access)) {
-                checkNoOtherTable(store);
-            }
+            SnapshotStream out = new SnapshotStream(call, store);
             call.await(
-                    Outcome.of(store.group().backup(new SnapshotStream(call))),
+                    Outcome.of(store.isOperator(access) ? store.group().backup(out) : backUpOwnTable(store, out)),
                     outcome -> call.close(
                             outcome instanceof Outcome.Failure<?> failure
                                     ? Status.FAILED_PRECONDITION.withDescription("consort: " + failure.detail())
@@ -49,6 +52,13 @@ final class SnapshotStream extends OutputStream {
     }
 
     /** etcd's root has rights only to the table that is served. */
+    private static CompletableFuture<Receipt> backUpOwnTable(Store store, OutputStream out) {
+        checkNoOtherTable(store);
+        return store.group()
+                .backup(out, "database", Set.of(store.table(), Store.AUTH + "/" + store.table(), Store.MEMBERS));
+    }
+
+    /** A restore would lose them. */
     private static void checkNoOtherTable(Store store) {
         List<String> own = List.of(store.table(), Store.AUTH, Store.MEMBERS);
         boolean hasOtherRows = store.database().tables().entrySet().stream()
@@ -60,7 +70,7 @@ final class SnapshotStream extends OutputStream {
                             .anyMatch(row -> !row.key().equals(store.authKey()))) {
                 throw EtcdError.own(
                         Status.PERMISSION_DENIED,
-                        "a backup would contain the group's other tables: use an operator's token, or run 'consort backup' on a node");
+                        "a backup would lack the group's other tables: use an operator's token, or run 'consort backup' on a node");
             }
         }
     }
@@ -72,6 +82,8 @@ final class SnapshotStream extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
+        // The state was captured after the first check. Authentication may have been enabled in between.
+        store.localUsers().access(call.credentials()).checkRoot();
         SnapshotResponse response = SnapshotResponse.newBuilder()
                 .setBlob(ByteString.copyFrom(bytes, offset, length))
                 .build();

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
+import org.consort.database.LockRequest;
 import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
@@ -94,6 +95,24 @@ class AuthTest extends ThreeServers {
         String refusal =
                 assertThrows(StatusRuntimeException.class, () -> backup(a)).toString();
         assertTrue(refusal.contains("other tables"), refusal);
+    }
+
+    @Test
+    void the_backup_of_root_has_no_history_or_locks_of_other_tables() {
+        a.put("k", "own value");
+        for (String table : List.of("emptied", "dropped")) {
+            database().create(table).join();
+        }
+        for (String table : List.of("emptied", "dropped", Store.AUTH)) {
+            database().put(table, Key.of("hidden"), new byte[1]).join();
+            database().delete(table, Key.of("hidden")).join();
+        }
+        database().drop("dropped").join();
+        database().lock(LockRequest.exclusive("emptied", Key.of("hidden"))).join();
+
+        String backup = backup(a);
+        assertTrue(backup.contains("own value") && backup.contains("root"));
+        assertFalse(backup.contains("hidden"));
     }
 
     private static String backup(TestClient client) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
@@ -103,6 +104,24 @@ class BackupCommandsTest {
             revision = put("lost");
         }
         assertEquals(List.of("saved", "later", "saved"), values);
+    }
+
+    @Test
+    void a_partial_backup_has_no_other_model_and_can_be_restored() throws IOException {
+        database.create("other").join();
+        database.put("t", Key.of("other"), new byte[1]).join();
+        long token = lock();
+        try (OutputStream out = Files.newOutputStream(file)) {
+            assertThrows(CompletionException.class, group.backup(out, "faulty", Set.of())::join);
+            group.backup(out, "database", Set.of("t/k", "t/absent")).join();
+        }
+        assertFalse(run(0, "log", "dump", file).contains("faulty"));
+
+        restore(file, "new");
+        assertEquals("saved", value(database));
+        assertEquals(Set.of("t"), database.tables().keySet());
+        assertTrue(database.get("t", Key.of("other")).isEmpty());
+        assertTrue(lock() > token);
     }
 
     @Test

@@ -31,6 +31,7 @@ import org.consort.Registration;
 import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.VoterId;
+import org.consort.host.backup.LiveBackup;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupStatus;
 import org.consort.host.context.MemberContext.End;
@@ -405,8 +406,18 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
 
     @Override
     public CompletableFuture<Receipt> backup(OutputStream out) {
+        return backup(out, state -> Optional.of(state.snapshot()));
+    }
+
+    @Override
+    public CompletableFuture<Receipt> backup(OutputStream out, String model, Set<String> parts) {
+        Set<String> wanted = Set.copyOf(parts);
+        return backup(out, state -> state.partialSnapshot(model, wanted));
+    }
+
+    private CompletableFuture<Receipt> backup(OutputStream out, LiveBackup.Content content) {
         LocalMember of = local;
-        return of == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : of.backup(out);
+        return of == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : of.backup(out, content);
     }
 
     @Override

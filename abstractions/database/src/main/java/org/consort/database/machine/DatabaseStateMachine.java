@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.Delivery;
 import org.consort.ErrorCode;
@@ -480,7 +481,13 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     @Override
     protected Snapshot capture() {
-        return new StateSnapshot(state, epoch);
+        return new StateSnapshot(state, epoch, null);
+    }
+
+    @Override
+    public Optional<Snapshot> partialSnapshot(Set<String> parts) {
+        enter();
+        return Optional.of(new StateSnapshot(state, epoch, parts));
     }
 
     @Override

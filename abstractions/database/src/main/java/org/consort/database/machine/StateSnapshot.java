@@ -2,6 +2,7 @@ package org.consort.database.machine;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -9,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.Receipt;
 import org.consort.models.ByteStreamWriter;
@@ -38,7 +41,8 @@ final class StateSnapshot implements Snapshot {
     /** The rows of a table, which stay even if it is dropped while they are written. */
     private record TableRows(Collection<RowVersions> all, boolean isDropped) {}
 
-    StateSnapshot(DatabaseState state, long epoch) {
+    /** @param parts the tables and the rows ({@code TABLE/KEY}) to write, without any locks; null for the whole state */
+    StateSnapshot(DatabaseState state, long epoch, @Nullable Set<String> parts) {
         RowStore store = state.store();
         this.history = store.history();
         this.revision = store.revision();
@@ -46,12 +50,28 @@ final class StateSnapshot implements Snapshot {
         this.pin = Objects.requireNonNull(history.pin(history.floor(), revision));
         this.tables = new ArrayList<>(store.directory().tables());
         tables.addAll(store.droppedAfter(pin.from()));
+        if (parts != null) {
+            tables.removeIf(table -> parts.stream().noneMatch(part -> (part + "/").startsWith(table.name + "/")));
+        }
         tables.sort(Comparator.comparingLong(table -> table.created));
         this.rows = tables.stream()
-                .map(table -> new TableRows(table.rows().values(), table.dropped() != 0))
+                .map(table -> new TableRows(rowsOf(table, parts), table.dropped() != 0))
                 .toList();
-        this.head = head(state, epoch);
+        this.head = head(state, epoch, parts == null ? state.locks().all() : List.of());
         this.source = new DatabaseState(store, state.locks(), epoch);
+    }
+
+    private static Collection<RowVersions> rowsOf(Table table, @Nullable Set<String> parts) {
+        if (parts == null || parts.contains(table.name)) {
+            return table.rows().values();
+        }
+        String prefix = table.name + "/";
+        return parts.stream()
+                .filter(part -> part.startsWith(prefix))
+                .map(part -> part.substring(prefix.length()).getBytes(StandardCharsets.UTF_8))
+                .sorted(SortedRows.KEY_ORDER)
+                .flatMap(key -> Stream.ofNullable(table.rows().get(key)))
+                .toList();
     }
 
     /** The state that it was taken from. Unlike the snapshot, that follows the log. */
@@ -113,7 +133,7 @@ final class StateSnapshot implements Snapshot {
         }
     }
 
-    private byte[] head(DatabaseState state, long epoch) {
+    private byte[] head(DatabaseState state, long epoch, Collection<LockHold> locks) {
         ByteWriter out = new ByteWriter();
         out.putLong(revision);
         out.putLong(pin.from());
@@ -136,8 +156,8 @@ final class StateSnapshot implements Snapshot {
                             lease -> out.putLong(lease.id).putLong(lease.millis).putLong(lease.deadline));
         }
         out.putLong(state.locks().tokenBase()).putLong(state.locks().line());
-        out.putInt(state.locks().all().size());
-        for (LockHold hold : state.locks().all()) {
+        out.putInt(locks.size());
+        for (LockHold hold : locks) {
             write(out, hold);
         }
         return out.toBytes();

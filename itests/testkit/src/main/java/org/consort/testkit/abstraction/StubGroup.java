@@ -125,6 +125,11 @@ public final class StubGroup implements Group {
     }
 
     @Override
+    public CompletableFuture<Receipt> backup(OutputStream out, String model, Set<String> parts) {
+        return readPoint();
+    }
+
+    @Override
     public CompletableFuture<Receipt> readPoint() {
         return ValueFuture.failed(new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "nobody is here"));
     }

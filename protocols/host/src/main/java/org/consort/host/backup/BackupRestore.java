@@ -1,6 +1,8 @@
 package org.consort.host.backup;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.View;
@@ -51,12 +53,13 @@ public final class BackupRestore {
         isRestoring = true;
         context.explain("this node is restoring the state of its models from a backup");
         models.renew();
+        List<String> absent = new ArrayList<>(models.names());
         StateMachineLookup machines = state.machines();
         context.executors().transfer().execute(() -> {
             try {
                 SavedState saved = BackupFile.read(context.disk(), LogFiles.BACKUP);
-                saved.snapshot().read(in -> GroupSnapshot.restore(in, machines));
-                context.execute(() -> restored(saved));
+                saved.snapshot().read(in -> GroupSnapshot.restore(in, machines, absent::remove));
+                context.execute(() -> restored(saved, absent));
             } catch (OutOfMemoryError e) {
                 GroupSnapshot.failOutOfMemory(context);
             } catch (IOException | RuntimeException | Error e) {
@@ -65,7 +68,7 @@ public final class BackupRestore {
         });
     }
 
-    private void restored(SavedState saved) {
+    private void restored(SavedState saved, List<String> absent) {
         isRestoring = false;
         GroupSnapshot.Head old = saved.head();
         Optional<String> refusal = state.adopt(new GroupSnapshot.Head(
@@ -89,10 +92,11 @@ public final class BackupRestore {
             return;
         }
         LOG.warn(
-                "CONSORT-H420 group={} is founded from a backup that ends at index {}, with stack \"{}\"",
+                "CONSORT-H420 group={} is founded from a backup that ends at index {}, with stack \"{}\"{}",
                 context.name(),
                 saved.lastIndex(),
-                state.namedStack());
+                state.namedStack(),
+                absent.isEmpty() ? "" : ". These models are not in the backup, and start empty: " + absent);
         membership.found(line, saved.lastIndex() + 1, state.view().nextOrdinal());
         // A group without entries would yield to any other, and not count as the last copy of anything.
         state.lineage().applied();

@@ -19,16 +19,22 @@ import org.consort.spi.ValueFuture;
 public final class LiveBackup {
     private final AtomicBoolean isWriting = new AtomicBoolean();
 
+    /** Chooses what a backup contains. */
+    public interface Content {
+        /** Empty if the state has no such parts. Group's thread. */
+        Optional<GroupSnapshot> capture(GroupState state);
+    }
+
     /** Takes a backup once the member has reached a read point. See {@link org.consort.Group#backup}. */
     public CompletableFuture<Receipt> take(
-            MemberContext context, GroupState state, LinearizableReads reads, OutputStream out) {
+            MemberContext context, GroupState state, LinearizableReads reads, OutputStream out, Content content) {
         CompletableFuture<Outcome<Receipt>> result =
                 context.executors().callbacks().future();
         Consumer<Outcome<Receipt>> then =
                 outcome -> context.executors().callbacks().complete(() -> result.complete(outcome));
         reads.ask(point -> {
             if (point instanceof Outcome.Done) {
-                capture(context, state, out, then);
+                capture(context, state, out, content, then);
             } else {
                 then.accept(point);
             }
@@ -37,7 +43,12 @@ public final class LiveBackup {
     }
 
     /** Group's thread. */
-    private void capture(MemberContext context, GroupState state, OutputStream out, Consumer<Outcome<Receipt>> then) {
+    private void capture(
+            MemberContext context,
+            GroupState state,
+            OutputStream out,
+            Content content,
+            Consumer<Outcome<Receipt>> then) {
         Optional<String> obstacle = isWriting.get()
                 ? Optional.of("another backup is in progress")
                 : state.missingModel().or(() -> incompleteModel(state));
@@ -49,10 +60,15 @@ public final class LiveBackup {
         Receipt at = new Receipt(state.epoch(), state.lastIndex());
         GroupSnapshot snapshot;
         try {
-            snapshot = state.snapshot();
+            snapshot = content.capture(state).orElse(null);
         } catch (RuntimeException | Error e) {
             then.accept(failure(e));
             throw e;
+        }
+        if (snapshot == null) {
+            then.accept(new Outcome.NotExecuted<>(
+                    Outcome.Reason.REFUSED, "the model does not exist, or has no parts: take a full backup"));
+            return;
         }
         isWriting.set(true);
         // Not on the transfer executor: a slow reader must not hold up compaction or joins.

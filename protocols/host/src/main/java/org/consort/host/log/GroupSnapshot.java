@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
@@ -90,7 +91,7 @@ public final class GroupSnapshot {
     }
 
     /** Puts together the snapshots of the models, by name. */
-    static GroupSnapshot of(Head head, Map<String, Snapshot> models) {
+    public static GroupSnapshot of(Head head, Map<String, Snapshot> models) {
         GroupSnapshot snapshot = new GroupSnapshot(head);
         models.forEach((name, model) -> snapshot.models.add(new Part(name, model)));
         return snapshot;
@@ -195,6 +196,12 @@ public final class GroupSnapshot {
 
     /** Restores the models from any stream. */
     public static Head restore(InputStream in, StateMachineLookup models) throws IOException {
+        return restore(in, models, name -> {});
+    }
+
+    /** The same, and reports the name of each model that the snapshot has. */
+    public static Head restore(InputStream in, StateMachineLookup models, Consumer<String> restored)
+            throws IOException {
         return read(in, (name, part) -> {
             StateMachineLookup.Model model = models.all().stream()
                     .filter(candidate -> candidate.name().equals(name))
@@ -202,6 +209,7 @@ public final class GroupSnapshot {
                     .orElseThrow(
                             () -> new IOException("the group has model '" + name + "', which this node does not have"));
             model.machine().restore(part);
+            restored.accept(name);
         });
     }
 

@@ -404,8 +404,8 @@ public final class LocalMember {
     }
 
     /** Any thread. */
-    public CompletableFuture<Receipt> backup(OutputStream out) {
-        return backups.take(context, state, reads, out);
+    public CompletableFuture<Receipt> backup(OutputStream out, LiveBackup.Content content) {
+        return backups.take(context, state, reads, out, content);
     }
 
     public void changeStack(ProtocolStack wanted, CompletableFuture<Outcome<StackChangeResult>> outcome) {

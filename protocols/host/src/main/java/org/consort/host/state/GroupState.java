@@ -1,6 +1,7 @@
 package org.consort.host.state;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,7 +23,9 @@ import org.consort.host.epochs.StackVote;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.Lineage;
 import org.consort.host.log.LogApplier;
+import org.consort.host.log.Reassembler;
 import org.consort.host.log.StateMachineLookup;
+import org.consort.host.log.SubmissionIds;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.MissingProtocol;
 import org.consort.host.network.NetworkPath;
@@ -131,6 +134,15 @@ public final class GroupState implements GroupSnapshot.Source {
         return GroupSnapshot.take(head(), machines());
     }
 
+    /** Some parts of one model, without the IDs and fragments of messages. Empty if there is no such model, or it has no parts. */
+    public Optional<GroupSnapshot> partialSnapshot(String name, Set<String> parts) {
+        return machines().all().stream()
+                .filter(model -> model.name().equals(name))
+                .findFirst()
+                .flatMap(model -> model.machine().partialSnapshot(parts))
+                .map(part -> GroupSnapshot.of(head(new SubmissionIds(), List.of()), Map.of(name, part)));
+    }
+
     /** Identifies the present state. */
     public LogPosition position() {
         return new LogPosition(epoch(), lastIndex(), lineage().history());
@@ -158,20 +170,18 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** The present state without that of the models. */
     GroupSnapshot.Head head() {
+        return head(applier.submissionIds(), applier.reassembler().partials());
+    }
+
+    private GroupSnapshot.Head head(SubmissionIds submissionIds, List<Reassembler.Partial> partials) {
         ByteWriter duplicates = new ByteWriter();
         applier.duplicates().write(duplicates);
-        applier.submissionIds().write(duplicates);
+        submissionIds.write(duplicates);
         lineage().write(duplicates);
         ByteWriter voteBytes = new ByteWriter();
         vote.write(voteBytes);
         return new GroupSnapshot.Head(
-                epoch(),
-                lastIndex(),
-                namedStack(),
-                view(),
-                voteBytes.toBytes(),
-                duplicates.toBytes(),
-                applier.reassembler().partials());
+                epoch(), lastIndex(), namedStack(), view(), voteBytes.toBytes(), duplicates.toBytes(), partials);
     }
 
     /** The state that this node keeps while it joins again. */
