@@ -130,6 +130,9 @@ class BackupCommandsTest {
         Group other = start("other", address());
         other.joined().join();
         assertEquals("saved", value(other.get(Database.class)));
+        // The second node gets a vote by itself, but perhaps has none yet.
+        group.changeVoters(Set.of(), Set.of("other")).join();
+        group.changeVoters(Set.of("other"), Set.of()).join();
         other.leave().join();
         put("newer");
 
