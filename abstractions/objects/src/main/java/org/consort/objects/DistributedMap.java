@@ -373,12 +373,14 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     /** Throws if a key may only seem to be absent, because the table has keys of another type. */
     private void checkKeyType(Key key) {
-        if (!isKeyTypeChecked && keys instanceof BuiltInCodec<K> codec && codec.hasHeader()) {
-            KeyRange own = KeyRange.prefix(Key.of(Arrays.copyOf(key.bytes(), PlainEncoding.HEADER_BYTES)));
-            for (KeyRange others : List.of(
-                    new KeyRange(Key.FIRST, Optional.of(own.from())),
-                    KeyRange.from(own.to().orElseThrow()))) {
-                table.first(others, Deadline.forRequest()).ifPresent(row -> decode(row.key()));
+        if (!isKeyTypeChecked && keys instanceof BuiltInCodec<K> codec && codec.type() != byte[].class) {
+            KeyRange own = codec.hasHeader()
+                    ? KeyRange.prefix(Key.of(Arrays.copyOf(key.bytes(), PlainEncoding.HEADER_BYTES)))
+                    : new KeyRange(Key.FIRST, Optional.of(Key.of(new byte[] {PlainEncoding.MARKER})));
+            for (KeyRange range : List.of(KeyRange.all(), KeyRange.from(own.to().orElseThrow()))) {
+                table.first(range, Deadline.forRequest())
+                        .filter(row -> !own.contains(row.key()))
+                        .ifPresent(row -> decode(row.key()));
             }
             // From now on, these keys keep out those of other types.
             isKeyTypeChecked = table.first(own, Deadline.forRequest()).isPresent();

@@ -209,5 +209,8 @@ class DistributedMapTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> DistributedMap.of(group, "n", Integer.class, Long.class).get(1));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> DistributedMap.of(group, "n", String.class, Long.class).put("1", 2L));
     }
 }
