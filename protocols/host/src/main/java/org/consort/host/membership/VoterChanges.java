@@ -33,7 +33,9 @@ public final class VoterChanges {
     private static final int TIMEOUT_FACTOR = 5;
     private static final int VOTER_LIMIT = 255;
 
+    /** @param again repeats the request from the start; empty unless the group still gives out votes by itself */
     private record Request(
+            Optional<Runnable> again,
             List<VoterId> expected,
             List<VoterId> wanted,
             long untilNanos,
@@ -81,7 +83,10 @@ public final class VoterChanges {
             return;
         }
         long timeoutNanos = TIMEOUT_FACTOR * context.settings().timing().suspicionNanos();
-        request = new Request(voters, wanted, context.now() + timeoutNanos, outcome);
+        Optional<Runnable> again = state.voters().stage() == VoterSet.Stage.FIXED
+                ? Optional.empty()
+                : Optional.of(() -> begin(remove, add, outcome));
+        request = new Request(again, voters, wanted, context.now() + timeoutNanos, outcome);
         tick(context.now());
     }
 
@@ -150,6 +155,12 @@ public final class VoterChanges {
         if (voters.equals(open.wanted()) && state.voters().stage() == VoterSet.Stage.FIXED) {
             request = null;
             settle(open.outcome(), new Outcome.Done<>(Receipt.NONE, voters));
+        } else if (open.again().isPresent()
+                && voters.size() > open.expected().size()
+                && voters.containsAll(open.expected())) {
+            // A joiner got its vote first. That is no conflict between operators.
+            request = null;
+            open.again().get().run();
         } else if (!voters.equals(open.expected()) || nowNanos >= open.untilNanos()) {
             request = null;
             settle(
