@@ -229,7 +229,7 @@ class BackupCommandsTest {
                 new HostModules(load(TransportFactory.class), load(ProtocolFactory.class), load(ModelFactory.class)),
                 new JvmEnvironment(name, folder.resolve(name), true));
         nodes.add(node);
-        return node.join(stack.apply(GroupSettings.named("g").seeds(seeds)), new Faulty());
+        return node.join(stack.apply(GroupSettings.named("g").seeds(seeds).with("found.delay.ms", "0")), new Faulty());
     }
 
     private static <T> List<T> load(Class<T> type) {

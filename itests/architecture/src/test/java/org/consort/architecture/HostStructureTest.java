@@ -23,6 +23,7 @@ class HostStructureTest {
     private static final List<String> LAYERS = Stream.of(
                     ".runtime",
                     ".wire",
+                    ".policy",
                     ".security",
                     ".metrics",
                     ".network",

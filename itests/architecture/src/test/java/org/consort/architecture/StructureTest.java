@@ -65,6 +65,9 @@ class StructureTest {
                         .filter(type -> !type.getPackageName().equals("org.consort.services.osgi"))
                         .forEach(machines::add);
             }
+            classes.stream()
+                    .filter(type -> type.getPackageName().equals("org.consort.host.policy"))
+                    .forEach(machines::add);
         });
 
         assertFalse(machines.isEmpty(), "no machine found");

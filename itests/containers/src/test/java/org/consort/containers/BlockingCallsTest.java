@@ -70,7 +70,8 @@ class BlockingCallsTest {
     private Group join(String name, int port, int firstPort) {
         Node node = Node.start(NodeSettings.named(name).with("tcp", "port", String.valueOf(port)));
         nodes.add(node);
-        Group group = node.join(GroupSettings.named("g").seeds("127.0.0.1:" + firstPort));
+        Group group = node.join(
+                GroupSettings.named("g").seeds("127.0.0.1:" + firstPort).with("found.delay.ms", "0"));
         group.joined().join();
         return group;
     }

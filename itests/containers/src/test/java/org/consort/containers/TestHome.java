@@ -43,7 +43,11 @@ record TestHome(Path folder, String name, String address) {
             home.configure("org.consort.node", "name = " + names[i]);
             String host = home.address.substring(0, home.address.indexOf(':'));
             home.configure("org.consort.transport.tcp-main", "bind = " + host, "port = " + home.port());
-            home.configure("org.consort.group-" + GROUP, "name = " + GROUP, "seeds = " + String.join(",", addresses));
+            home.configure(
+                    "org.consort.group-" + GROUP,
+                    "name = " + GROUP,
+                    "seeds = " + String.join(",", addresses),
+                    "found.delay.ms = 0");
             homes.add(home);
         }
         return List.copyOf(homes);

@@ -169,8 +169,10 @@ public final class ConsortExtension
         String[] seeds = Stream.concat(founders.stream(), nodes.keySet().stream())
                 .distinct()
                 .toArray(String[]::new);
-        return customizer.apply(
-                GroupSettings.named("test").transport(InProcessTransport.TYPE).seeds(seeds));
+        return customizer.apply(GroupSettings.named("test")
+                .transport(InProcessTransport.TYPE)
+                .seeds(seeds)
+                .with("found.delay.ms", "0"));
     }
 
     /** Stops a node gracefully. Waits until it has left the group, or has given up on that. */

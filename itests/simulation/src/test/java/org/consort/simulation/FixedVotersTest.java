@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.consort.Force;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.Outcome;
@@ -270,6 +271,32 @@ class FixedVotersTest {
                 .kill("b")
                 .kill("e")
                 .start("c")
+                .pause(2_000)
+                .serves("c")
+                .run();
+    }
+
+    /** Whatever they acknowledged would be lost when they yield. */
+    @Test
+    void the_old_majority_does_not_resume_while_the_forced_group_is_blocked() {
+        new Story(1, 5)
+                .kill("c")
+                .kill("d")
+                .kill("e")
+                .then(new Fault.Force("a", ProtocolStack.of("quorum").with("storage", "durable"), Force.IF_BLOCKED))
+                .serves("b")
+                .kill("b")
+                .start("c")
+                .start("d")
+                .start("e")
+                .pause(2_000)
+                .has("c", status -> status.view().isEmpty())
+                .expect(
+                        "c",
+                        "a reason",
+                        group -> CompletableFuture.completedFuture(group.stateDetail()),
+                        outcome -> outcome.toString().contains("was forced to continue without it"))
+                .start("b")
                 .pause(2_000)
                 .serves("c")
                 .run();

@@ -51,6 +51,8 @@ class DiscoveryTest {
         Random random = new Random(seed);
         TestCluster cluster = new TestCluster();
         cluster.settings = cluster.settings.seeds("dns:all:1").with("found.quorum", String.valueOf(quorum));
+        // The delay would hide the race.
+        cluster.settings = cluster.settings.with("found.delay.ms", "0");
         Map<String, Long> known = new HashMap<>();
         cluster.network.names = (node, host) -> {
             List<String> now = NODES.stream()
@@ -122,10 +124,7 @@ class DiscoveryTest {
         cluster.start("b", "b:1");
         cluster.network.run(3_000);
         assertEquals(Group.State.JOINING, a.state());
-        assertTrue(
-                a.stateDetail().contains("when 3 nodes have met")
-                        && a.stateDetail().contains("nodes so far: 2"),
-                a.stateDetail());
+        assertTrue(a.stateDetail().contains("2 of 3 nodes have met"), a.stateDetail());
     }
 
     @Test

@@ -64,15 +64,37 @@ class GroupIdentityTest {
     }
 
     @Test
-    void a_first_seed_that_left_in_good_order_founds_the_group_again_when_nobody_is_there() {
+    void a_first_seed_that_left_last_founds_the_group_again_alone() {
         TestCluster cluster = new TestCluster("a");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b");
+        leave(cluster, "b");
+        cluster.network.run(100);
         leave(cluster, "a");
-        cluster.kill("b");
 
-        cluster.start("a");
-        cluster.awaitTogether("a");
+        cluster.startAll("a");
+    }
+
+    /** It writes as soon as it can, so a second group would stay. Twelve minutes later, the members no longer look for it as a former member. */
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 0", "true, 5170", "false, 5170", "false, 725000"})
+    void the_only_seed_founds_no_second_group_when_it_restarts_without_files(boolean leaves, long downMillis) {
+        TestCluster cluster = new TestCluster("a");
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "before");
+        cluster.network.run(100);
+        if (leaves) {
+            leave(cluster, "a");
+        } else {
+            cluster.kill("a");
+        }
+        cluster.network.run(downMillis);
+
+        var unused =
+                cluster.start("a").joined().thenRun(() -> cluster.history("a").add("after"));
+
+        cluster.awaitTogether("a", "b", "c");
+        cluster.network.await("both entries", () -> cluster.history("b").entries.equals(List.of("before", "after")));
     }
 
     @Test
@@ -115,13 +137,17 @@ class GroupIdentityTest {
     }
 
     /** A refused connection is no answer. The others may have the group's state. */
-    @Test
-    void a_node_that_restarts_behind_a_firewall_founds_no_second_group() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_that_restarts_behind_a_firewall_founds_no_second_group(boolean hasLeft) {
         TestCluster cluster = new TestCluster("a", "b", "c");
         cluster.network.keepsFiles = true;
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
         cluster.network.run(100);
+        if (hasLeft) {
+            cluster.network.await("a has left", cluster.group("a").leave()::isDone);
+        }
         List.of("b", "c").forEach(other -> cluster.network.refuseBoth("at-a", "at-" + other));
         cluster.kill("a");
         Group a = cluster.start("a");
@@ -423,6 +449,8 @@ class GroupIdentityTest {
         for (long seed = 1; seed <= 300; seed++) {
             Random random = new Random(seed);
             TestCluster cluster = new TestCluster();
+            // The delay would hide the race.
+            cluster.settings = cluster.settings.with("found.delay.ms", "0");
             List<String> names = List.of("a", "b", "c");
             for (String name : names) {
                 List<String> seeds = new ArrayList<>(names);

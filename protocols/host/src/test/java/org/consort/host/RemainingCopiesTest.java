@@ -11,9 +11,9 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.host.member.MemberParts;
 import org.consort.host.recovery.RemainingCopies;
-import org.consort.host.state.RetainedState;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.LogPosition;
+import org.consort.host.wire.StateCopy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +24,8 @@ class RemainingCopiesTest {
 
     private final TestCluster cluster = new TestCluster("a", "b", "c");
     private RemainingCopies copies;
-    /** The rank of the state that those have that ask. */
-    private long retained;
+    /** The state that those have that ask. */
+    private StateCopy retained = StateCopy.NONE;
 
     @BeforeEach
     void cut_off_a_member() {
@@ -109,12 +109,12 @@ class RemainingCopiesTest {
     void a_blocked_member_yields_to_newer_retained_state_without_a_file() {
         Group a = cluster.group("a");
         List<Path> files = cluster.divergenceFiles("a");
-        long newer = RetainedState.rank(a.view().line(), 1_000_000);
+        StateCopy newer = new StateCopy(StateCopy.Kind.RETAINED, false, a.view().line(), 1, 1_000_000);
 
         cluster.network.await("a yields", () -> {
             retained = newer;
             ask("b", 1, copies.round(), ALL);
-            retained = 0;
+            retained = StateCopy.NONE;
             ask("c", 1, copies.round(), ALL);
             return a.stateDetail().contains("has retained newer state");
         });
@@ -131,6 +131,6 @@ class RemainingCopiesTest {
     private void ask(String name, int incarnation, long repeated, List<String> others) {
         Member joiner = new Member(0, new MemberId(name, Long.MAX_VALUE / 4 + incarnation), Map.of(), Map.of());
         copies.asked(
-                new JoinRequest(joiner, "", List.of(), List.of(), 0, others, repeated, retained, LogPosition.NONE), 0);
+                new JoinRequest(joiner, "", List.of(), List.of(), retained, others, repeated, LogPosition.NONE), 0);
     }
 }

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.consort.View;
+import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.wire.CrashReport;
 
 /** What the incarnations of this node's member pass on about the group, and about the log that this node may have on disk. Group's thread. */
@@ -24,10 +26,9 @@ public final class RecoveryNotes {
     private long latestIncarnation;
     private long lastLine;
     private volatile boolean hasBackup;
-    private volatile boolean setAside;
-    private volatile boolean lastViewUnreadable;
+    private final Set<Doubt> doubts = ConcurrentHashMap.newKeySet();
     private volatile Set<String> others = Set.of();
-    private volatile Set<String> remembered = Set.of();
+
     private volatile String refusal = "";
     private volatile Optional<LogExtent> ignoredLog = Optional.empty();
     private volatile Optional<LogExtent> taken = Optional.empty();
@@ -101,23 +102,10 @@ public final class RecoveryNotes {
 
     /**
      * This node was in the group with these others when its last incarnation ended, or the group continued with them;
-     * none when it is a member again.
+     * none when it is a member again. If it knows that it has not been in the group yet, it names only itself.
      */
     public void wasWith(Collection<String> names) {
         others = Set.copyOf(names);
-        remembered = others;
-    }
-
-    /**
-     * This node left these members cleanly. If it knows that it has not been in the group yet, it names only itself.
-     */
-    public void remember(Collection<String> names) {
-        remembered = Set.copyOf(names);
-    }
-
-    /** See {@link org.consort.host.wire.JoinRequest#others}. */
-    public Set<String> remembered() {
-        return remembered;
     }
 
     /**
@@ -128,27 +116,17 @@ public final class RecoveryNotes {
         return others;
     }
 
-    /** Whether everything that this node has on disk was set aside, and no log has begun since. Storage executor. */
-    public void onlySetAside(boolean so) {
-        setAside = so;
+    /** Records whether this node's files give reason for a doubt. Any thread. */
+    public void doubt(Doubt doubt, boolean applies) {
+        if (applies) {
+            doubts.add(doubt);
+        } else {
+            doubts.remove(doubt);
+        }
     }
 
-    /**
-     * Whether this node knows that a group continued without what this node has on disk. The members with that group's log will be back. If
-     * this node founded another group, that one would be lost.
-     */
-    public boolean isOnlySetAside() {
-        return setAside;
-    }
-
-    /** Whether the last view that this node has on disk can't be read. Then it can't know who may have the group's state. */
-    public void lastViewUnreadable(boolean so) {
-        lastViewUnreadable = so;
-    }
-
-    /** See {@link #lastViewUnreadable}. */
-    public boolean isLastViewUnreadable() {
-        return lastViewUnreadable;
+    public Set<Doubt> doubts() {
+        return Set.copyOf(doubts);
     }
 
     /**
@@ -205,22 +183,5 @@ public final class RecoveryNotes {
     public boolean isRedirectedTo(long epoch, String transport) {
         Further known = further;
         return epoch <= known.epoch() && transport.equals(known.transport());
-    }
-
-    /**
-     * Why a node with a log must not join a group of another line. It may join if an operator forced that line and so
-     * accepted the loss, whether it follows this node's line or is on another side of a partition.
-     *
-     * @param line of the log; 0 for none
-     */
-    public static Optional<String> lineConflict(long line, long other, String where) {
-        int forces = View.forces(other);
-        return line == 0 || line == other || forces > 0 && forces >= View.forces(line)
-                ? Optional.empty()
-                : Optional.of(
-                        "the running group is not the one whose log this node has in " + where
-                                + ": it was founded again, perhaps by a node that had lost its log, or it has changed to a stack"
-                                + " in memory. To use this log, stop that group and start the nodes that have the log; a group in"
-                                + " memory then loses its state. To join that group, move the log away, but only if nobody needs its contents");
     }
 }

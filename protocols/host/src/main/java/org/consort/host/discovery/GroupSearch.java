@@ -26,6 +26,7 @@ public final class GroupSearch {
 
     private static final int SLOWEST_FACTOR = 8;
     private static final int QUICK_ROUNDS = 40;
+    private static final int PROBES_PER_DELAY = 5;
 
     private final Peers peers;
     private final NetworkPaths paths;
@@ -33,11 +34,15 @@ public final class GroupSearch {
     private final Seeds seeds;
     private final long retryNanos;
     private final long timeoutNanos;
+    private final long foundDelayNanos;
     private Optional<Seed> asked = Optional.empty();
     private long askedUntilNanos;
     private long askAgainNanos;
     private long nextRoundNanos;
     private long roundUntilNanos;
+    private long quietSinceNanos;
+    private long nextProbeNanos = Long.MIN_VALUE;
+    private Optional<MemberId> atFirstSeed = Optional.empty();
     private int rounds;
     private boolean inRound;
     /** Sponsors whose transfers made no progress. They are asked again only after a round without another sponsor. */
@@ -58,6 +63,7 @@ public final class GroupSearch {
         this.paths = paths;
         this.retryNanos = context.settings().timing().joinRetryNanos();
         this.timeoutNanos = Math.max(4 * retryNanos, context.settings().timing().suspicionNanos() / 2);
+        this.foundDelayNanos = context.settings().timing().foundDelayNanos();
         this.discovery = new Discovery(context, configured);
         this.seeds =
                 new Seeds(paths::own, context.self().name(), context.settings().foundQuorum());
@@ -91,7 +97,9 @@ public final class GroupSearch {
 
     private void beginRound(long nowNanos) {
         inRound = true;
-        rounds++;
+        if (rounds++ == 0) {
+            quietSinceNanos = nowNanos;
+        }
         roundUntilNanos = nowNanos + 2 * timeoutNanos;
         asked = Optional.empty();
         if (discovery.looksUp()) {
@@ -202,10 +210,9 @@ public final class GroupSearch {
 
     /** Delays the next round: briefly at first, when all nodes of a group start together; longer while nobody answers. */
     public void pause(long nowNanos) {
-        nextRoundNanos = nowNanos
-                + (rounds <= QUICK_ROUNDS
-                        ? retryNanos / 10
-                        : retryNanos * Math.min(SLOWEST_FACTOR, rounds / QUICK_ROUNDS));
+        long pause =
+                rounds <= QUICK_ROUNDS ? retryNanos / 10 : retryNanos * Math.min(SLOWEST_FACTOR, rounds / QUICK_ROUNDS);
+        nextRoundNanos = nowNanos + (foundDelayNanos == 0 ? pause : Math.min(pause, foundDelayNanos / 2));
     }
 
     /** The next round begins as soon as possible. */
@@ -222,6 +229,44 @@ public final class GroupSearch {
     /** The transfer from this node made no progress: the next round skips it. */
     public void skip(MemberId sponsor) {
         stalledSponsors.add(sponsor);
+    }
+
+    // ---- a first seed that has forgotten the members
+
+    /** At every tick of a member. Dials the first seed while no node is known there, so that a new process there does not found a second group. */
+    public void probeFirstSeed(long nowNanos) {
+        if (foundDelayNanos > 0 && nowNanos >= nextProbeNanos && !seeds.isFirst()) {
+            nextProbeNanos = nowNanos + foundDelayNanos / PROBES_PER_DELAY;
+            if (atFirstSeed
+                    .map(peers::find)
+                    .filter(peer -> peer.member && peer.outUp && peer.isAlive())
+                    .isEmpty()) {
+                firstSeed().ifPresent(paths::greet);
+            }
+        }
+    }
+
+    /** This member has reached a node at an address. */
+    public void probed(NetworkPath path, String address, MemberId id) {
+        if (firstSeed().equals(Optional.of(path.address(address)))) {
+            atFirstSeed = Optional.of(id);
+        }
+    }
+
+    private Optional<TransportAddress> firstSeed() {
+        return discovery.looksUp()
+                ? Optional.empty()
+                : discovery.addresses().stream().findFirst().map(paths::address);
+    }
+
+    /** A member has contacted this node, which may be unable to reach it in turn. */
+    public void contacted(long nowNanos) {
+        quietSinceNanos = nowNanos;
+    }
+
+    /** Whether members that this node does not know have had the time to contact it, and none has. */
+    public boolean isQuiet(long nowNanos) {
+        return nowNanos - quietSinceNanos >= foundDelayNanos;
     }
 
     // ---- addresses

@@ -2,22 +2,27 @@ package org.consort.host.discovery;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.MemberId;
-import org.consort.host.context.HostSettings.Found;
+import org.consort.host.policy.RecoveryPolicy;
+import org.consort.host.policy.Unheard;
+import org.consort.host.policy.Unheard.Doubt;
+import org.consort.host.wire.StateCopy;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /**
- * What a node that looks for its group knows about each address: who is there, or why nobody is. Decides whether the node may found the
- * group itself. Group's thread.
+ * What a node that looks for its group knows about each address: who is there, or why nobody is. That is the input of the {@link
+ * RecoveryPolicy}. Group's thread.
  */
 public final class Seeds {
 
@@ -59,10 +64,8 @@ public final class Seeds {
         boolean isThisNode;
         /** See {@link org.consort.host.wire.JoinRequest#round}. */
         public long round;
-        /** Whether the node there may found the group. */
-        public boolean founds;
-        /** The rank of the state that the node there has retained; 0 if it has none. */
-        public long retained;
+        /** What the node there has of the group's state. */
+        public StateCopy copy = StateCopy.NONE;
         /** Whether silence at this address is ignored: a member of the last view was there, and may have moved. */
         boolean mayHaveMoved;
 
@@ -96,15 +99,11 @@ public final class Seeds {
     private final String self;
     private final int quorum;
     private List<String> configured = List.of();
-    private Set<String> unheard = Set.of();
+
     /** Whether the last round may have missed the group. */
     private boolean hidden;
     /** Whether another node was told in this round that this one does not found the group. */
     private boolean declined;
-
-    private Optional<String> holder = Optional.empty();
-    /** Whether this node has retained the group's state. */
-    private boolean retains;
 
     private Map<String, String> missing = Map.of();
 
@@ -202,8 +201,7 @@ public final class Seeds {
             seed.status = here.contains(seed.address) ? Status.SELF : Status.OPEN;
             seed.id = Optional.empty();
             seed.others = List.of();
-            seed.founds = false;
-            seed.retained = 0;
+            seed.copy = StateCopy.NONE;
         });
     }
 
@@ -250,65 +248,45 @@ public final class Seeds {
         return all.values().stream().noneMatch(seed -> seed.status == Status.OPEN || seed.status == Status.FOUND);
     }
 
-    /**
-     * Whether this node may found the group after this round.
-     *
-     * @param former names of the nodes that were in the group with this one. Each of them, and each that they remember, has to say that it is not in
-     *     the group either. That its port is closed is not enough: a firewall may refuse the connections
-     * @param retained the rank of the state that this node has retained, with which it would continue; 0 if it has none
-     */
-    public boolean mayFound(Found found, Set<String> former, long retained) {
-        Set<String> missingFormer = new TreeSet<>(former);
-        all.values().forEach(seed -> missingFormer.addAll(seed.others));
-        missingFormer.remove(self);
-        others().forEach(missingFormer::remove);
-        unheard = missingFormer;
-        hidden = !unheard.isEmpty()
-                || !missing.isEmpty()
+    /** The copies that were found in this round, by the name of the node, or by its address if the name is not known. */
+    public Map<String, StateCopy> copies() {
+        Map<String, StateCopy> copies = new HashMap<>();
+        for (Seed seed : all.values()) {
+            // A node that turns this one away may have the group, even if it has not said so.
+            StateCopy copy = seed.status == Status.TURNED_AWAY ? StateCopy.log(0) : seed.copy;
+            String name = seed.id
+                    .map(MemberId::name)
+                    .filter(other -> !other.equals(self))
+                    .orElse(seed.address);
+            copies.merge(name, copy, BinaryOperator.maxBy(Comparator.comparing(StateCopy::kind)));
+        }
+        return copies;
+    }
+
+    /** Called at the end of a round. Returns these nodes and those that other nodes remember, unless they have answered, and adds to these doubts. */
+    public Unheard unheard(Set<String> former, Set<Doubt> known) {
+        Set<String> names = new TreeSet<>(former);
+        all.values().forEach(seed -> names.addAll(seed.others));
+        names.remove(self);
+        others().forEach(names::remove);
+        Set<Doubt> doubts = new TreeSet<>(known);
+        boolean isSilent = !missing.isEmpty()
                 || all.values().stream()
-                        .filter(seed -> !seed.mayHaveMoved || !seed.isGone())
-                        .anyMatch(seed -> seed.status == Status.SILENT || seed.status == Status.OPEN);
-        boolean there = all.values().stream()
-                .anyMatch(seed -> seed.status == Status.TURNED_AWAY || seed.status == Status.FOUND);
-        holder = holder(retained);
-        retains = retained > 0;
-        boolean isNext = retained > 0
-                ? others().size() + 1 >= quorum
-                : isFirst() && founder().isEmpty();
-        // The nodes that may have newer state are known by name, so a silent seed does not matter.
-        boolean isFree = !there && holder.isEmpty() && (retained > 0 ? unheard.isEmpty() : !hidden && !declined);
-        return switch (found) {
-            // Continuing with retained state does not found a new group.
-            case NEVER -> retained > 0 && isFree && isNext;
-            case ALWAYS -> !there && holder.isEmpty();
-            case AUTO -> isFree && isNext;
-        };
-    }
-
-    /** Why this node must not continue with what it has retained, unless an operator insists; empty if it may. */
-    public Optional<String> betterThanRetained() {
-        return all.values().stream()
-                .filter(seed -> seed.status == Status.TURNED_AWAY || seed.status == Status.FOUND)
-                .findFirst()
-                .map(seed -> "the group is at " + seed.address + " (" + seed.why + ")")
-                .or(() -> holder.map(name -> name + " has retained newer state: force it there"));
-    }
-
-    /** The node that has retained most of the group's state, unless it is this one. */
-    private Optional<String> holder(long retained) {
-        return all.values().stream()
-                .filter(seed -> seed.retained > 0 && seed.id.isPresent())
-                .filter(seed -> seed.retained > retained
-                        || seed.retained == retained && seed.id.get().name().compareTo(self) < 0)
-                .max(Comparator.comparingLong(seed -> seed.retained))
-                .map(seed -> seed.id.get().name());
+                        .anyMatch(seed -> seed.status == Status.SILENT && !(seed.mayHaveMoved && seed.isGone()));
+        hidden = isSilent || !names.isEmpty();
+        if (isSilent || declined) {
+            doubts.add(Doubt.SILENT_SEED);
+        }
+        if (others().size() + 1 < quorum) {
+            doubts.add(Doubt.TOO_FEW_NODES);
+        }
+        return new Unheard(names, doubts);
     }
 
     /** Whether this node may found the group if it does not exist. */
-    boolean isFirst() {
+    public boolean isFirst() {
         if (quorum > 0) {
-            List<String> others = others();
-            return others.size() + 1 >= quorum && others.stream().allMatch(name -> self.compareTo(name) < 0);
+            return others().stream().allMatch(name -> self.compareTo(name) < 0);
         }
         return configured.isEmpty()
                 || own.get().contains(configured.get(0))
@@ -325,16 +303,6 @@ public final class Seeds {
         return first && !hidden;
     }
 
-    /** The node that founds the group if several are the first of their own seeds, unless it is this one. */
-    private Optional<String> founder() {
-        return all.values().stream()
-                .filter(seed -> seed.founds)
-                .flatMap(seed -> seed.id.stream())
-                .map(MemberId::name)
-                .filter(name -> quorum == 0 && name.compareTo(self) < 0)
-                .min(String::compareTo);
-    }
-
     /** Names of the nodes that are not in the group either. */
     private List<String> others() {
         return all.values().stream()
@@ -345,8 +313,8 @@ public final class Seeds {
                 .toList();
     }
 
-    /** Why the group was not found yet, for the operator. */
-    public String explain(Found found) {
+    /** Why the group was not found yet, for the operator: the answers, and what to correct if that is known, or else the given reason. */
+    public String explain(String why) {
         String answers = Stream.concat(
                         missing.entrySet().stream(),
                         all.values().stream()
@@ -354,77 +322,36 @@ public final class Seeds {
                                 .map(seed -> Map.entry(seed.address, seed.why.isEmpty() ? "no answer yet" : seed.why)))
                 .map(each -> each.getKey() + ": " + each.getValue())
                 .collect(Collectors.joining("; "));
-        return "no member found yet: " + (answers.isEmpty() ? "no other seed" : answers) + "; " + rule(found);
+        String count = quorum == 0 ? "" : (others().size() + 1) + " of " + quorum + " nodes have met; ";
+        Optional<String> remedy = all.values().stream()
+                .map(seed -> seed.remedy)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+        return "no member found yet: " + (answers.isEmpty() ? "no other seed" : answers) + "; " + count
+                + remedy.orElse(why);
     }
 
     /**
      * Advice for a group whose state is lost. It names {@code found=always} only if no node has answered: otherwise several nodes would print it, and
      * an operator who followed them all could found several groups.
      */
-    public String lastResort(String condition) {
-        if (retains) {
-            return "";
-        }
-        boolean anyAnswered = all.values().stream()
-                .anyMatch(seed ->
-                        seed.status == Status.NOT_IN || seed.status == Status.TURNED_AWAY || !seed.remedy.isEmpty());
-        return ". If " + condition
-                + (anyAnswered
-                        ? ", see 'Starting over with an empty group' in docs/operations.md"
-                        : ", set found=always on one node; the group then starts empty, without its old state");
+    public String lastResort() {
+        return all.values().stream().anyMatch(seed -> seed.status == Status.NOT_IN)
+                ? ". If the missing nodes never return, see 'Starting over with an empty group' in docs/operations.md"
+                : ". If the missing nodes never return, set found=always on one node; the group then starts empty, without its old state";
     }
 
-    private String rule(Found found) {
-        Optional<String> remedy = all.values().stream()
-                .map(seed -> seed.remedy)
-                .filter(text -> !text.isEmpty())
-                .findFirst();
-        if (remedy.isPresent()) {
-            return remedy.get();
-        }
-        if (found == Found.NEVER) {
-            return "this node never founds a group (found=never)";
-        }
-        if (all.values().stream().anyMatch(seed -> seed.status == Status.TURNED_AWAY)) {
-            return "this node joins as soon as it is admitted";
-        }
-        if (holder.isPresent()) {
-            return holder.get()
-                    + " has retained the group's state, and continues with it once all nodes that may have newer"
-                    + " state have answered. If they never return, its status says what to do";
-        }
-        if (!unheard.isEmpty()) {
-            return "this node waits for " + String.join(", ", unheard)
-                    + ", which may still have the group's state: start them" + lastResort("they never return");
-        }
+    /** Says which node founds the group, if this one is not {@linkplain #isFirst the first}. */
+    public String founder() {
         if (quorum > 0) {
-            return "when " + quorum
-                    + " nodes have met (found.quorum), and every address has answered, the node whose name sorts"
-                    + " first founds the group; nodes so far: "
-                    + (others().size() + 1);
+            return "the node whose name sorts first founds the group, once every address has answered";
         }
-        return ruleOfTheFirstSeed();
-    }
-
-    private String ruleOfTheFirstSeed() {
-        if (isFirst() && founder().isPresent()) {
-            return "both this node and " + founder().get()
-                    + " are first in their own seed lists, and the latter founds the group: give all nodes the"
-                    + " same seeds in the same order";
-        }
-        if (!isFirst()
-                && at(configured.get(0))
-                        .filter(seed -> seed.status == Status.NOT_IN)
-                        .isPresent()) {
-            return "the first seed, " + configured.get(0)
-                    + ", founds the group once all of its seeds have answered, provided that it is first in its"
-                    + " own list: give all nodes the same seeds in the same order";
-        }
-        String beginsAnew = lastResort("it never returns");
-        return isFirst()
-                ? "this node founds the group once every other seed has answered that the group isn't there. A"
-                        + " silent seed may have the group's state: bring it back" + beginsAnew
-                : "this node is not the first seed, so it does not found the group: start " + configured.get(0)
-                        + ", or correct 'seeds' if no node should be at that address" + beginsAnew;
+        String first = configured.get(0);
+        return at(first).filter(seed -> seed.status == Status.NOT_IN).isPresent()
+                ? "the first seed, " + first
+                        + ", founds the group once all of its seeds have answered, provided that it"
+                        + " is first in its own list: give all nodes the same seeds in the same order"
+                : "this node is not the first seed, so it does not found the group: start " + first
+                        + ", or correct 'seeds' if no node should be at that address" + lastResort();
     }
 }

@@ -8,12 +8,12 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MembershipListener;
-import org.consort.host.context.RecoveryNotes;
 import org.consort.host.context.RejoinBackoff;
 import org.consort.host.epochs.Epochs;
 import org.consort.host.models.MemberModels;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.ModuleVersion;
@@ -90,7 +90,8 @@ public final class AdmissionPolicy implements MembershipListener {
 
     /** Why the joiner's log on disk belongs to another group; empty if it does not. */
     Optional<String> otherLog(JoinRequest request) {
-        return RecoveryNotes.lineConflict(request.line(), state.view().line(), "log-" + context.name());
+        return RecoveryPolicy.decide(request.copy(), context.self().name(), state.describe())
+                .refusal();
     }
 
     /** What the joiner needs, but does not have, or has only in a version that the group does not understand. */

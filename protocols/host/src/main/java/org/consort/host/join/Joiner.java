@@ -1,9 +1,9 @@
 package org.consort.host.join;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Force;
 import org.consort.MemberId;
@@ -12,7 +12,7 @@ import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.backup.BackupRestore;
-import org.consort.host.context.HostSettings;
+import org.consort.host.context.HostSettings.Found;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
@@ -31,6 +31,11 @@ import org.consort.host.network.TransportAddress;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.policy.RecoveryPolicy;
+import org.consort.host.policy.RecoveryPolicy.Action;
+import org.consort.host.policy.RecoveryPolicy.Decision;
+import org.consort.host.policy.Unheard;
+import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.TransportRedirect;
 import org.consort.host.state.GroupState;
@@ -38,6 +43,7 @@ import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
 import org.consort.host.wire.JoinRequest;
 import org.consort.host.wire.JoinResponse;
+import org.consort.host.wire.StateCopy;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.transport.ChannelHandler;
@@ -56,8 +62,8 @@ import org.slf4j.LoggerFactory;
  *   <li><b>View.</b> The node applies the view that contains it, and starts its protocol.
  * </ol>
  *
- * <p>If a round of the search finds no member, the node may found the group instead, or continue it with {@link RetainedStateRestart}. If
- * a step fails, the search begins again. Group's thread.
+ * <p>If a round of the search finds no member, the {@link RecoveryPolicy} may let the node found the group, or continue it with {@link
+ * RetainedStateRestart}. If a step fails, the search begins again. Group's thread.
  */
 public final class Joiner {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
@@ -141,7 +147,8 @@ public final class Joiner {
     /** A heartbeat has arrived. */
     public void heard(Peer from, Heartbeat heartbeat, long nowNanos) {
         receiverFrom(from.id).ifPresent(coming -> coming.heard(nowNanos));
-        if (heartbeat.member() && !from.address.isEmpty()) {
+        if (heartbeat.copy().isMember() && !from.address.isEmpty()) {
+            search.contacted(nowNanos);
             // Members contact the group's seeds. So this node can find a group that contains none of its own seeds.
             search.learn(from.path.address(from.address).seenFrom(state.mainPath().transport));
         }
@@ -160,18 +167,11 @@ public final class Joiner {
                 peers.pathTo(to).address,
                 context.group().protocolVersions(),
                 models.versions(),
-                recovery.line(),
-                List.copyOf(remembered()),
+                recovery.describe(),
+                List.copyOf(state.retained().mayHaveState()),
                 seed.round,
-                state.retained().rank(),
                 state.retained().position());
         sender.send(to, FrameKind.JOIN_REQUEST, request.write(new ByteWriter()), nowNanos);
-    }
-
-    private Set<String> remembered() {
-        Set<String> names = new TreeSet<>(context.notes().remembered());
-        names.addAll(state.retained().others());
-        return names;
     }
 
     // ---- 2. answer
@@ -183,15 +183,15 @@ public final class Joiner {
             return;
         }
         search.learnFrom(response);
+        recovery.met(from, response.copy());
         if (response.verdict() != JoinResponse.Verdict.REFUSED) {
             context.notes().refused("");
         }
         switch (response.verdict()) {
-            case NOT_IN, FOUNDS -> {
+            case NOT_IN -> {
                 seed.get().update(Status.NOT_IN, from + " is not in the group either");
                 seed.get().others = response.others();
-                seed.get().founds = response.verdict() == JoinResponse.Verdict.FOUNDS;
-                seed.get().retained = response.number();
+                seed.get().copy = response.copy();
             }
             case WAIT -> {
                 seed.get().update(Status.TURNED_AWAY, "wait: " + response.why());
@@ -282,7 +282,8 @@ public final class Joiner {
 
     /** The models are restored from the snapshot: takes over the rest of it. Returns the reason if this node can't. */
     Optional<String> adopt(GroupSnapshot.Head head) {
-        return recovery.lineConflict(head.view().line())
+        return recovery.onJoining(head.view().line())
+                .refusal()
                 .or(() -> state.adopt(head))
                 .or(() -> isCatchingUp() ? Optional.empty() : state.otherTransport());
     }
@@ -295,7 +296,7 @@ public final class Joiner {
     Optional<String> resume(LocalSnapshot own, int restored) {
         GroupSnapshot.Head head = own.head();
         // Once a part is handed over, only the state machines have it. So nothing may keep them from starting.
-        if (recovery.lineConflict(head.view().line()).isPresent()
+        if (recovery.onJoining(head.view().line()).refusal().isPresent()
                 || state.stackOf(head.stack()).isEmpty()) {
             state.retained().requireFullTransfer();
         }
@@ -340,41 +341,70 @@ public final class Joiner {
     // ---- if no member is found
 
     private void endRound(long nowNanos) {
-        if (receiver != null || backup.isRestoring() || !search.endRound() || retainedRestart.decideForce()) {
+        if (receiver != null || backup.isRestoring() || !search.endRound()) {
             return;
         }
-        HostSettings.Found found = context.settings().found();
-        String obstacle = whyMustNotFound();
-        long retained = state.retained().rank();
-        boolean mayFound = search.seeds().mayFound(found, mustAnswer(), retained);
-        if (mayFound && !recovery.hasLog() && obstacle.isEmpty()) {
-            if (retained > 0) {
-                retainedRestart.restore();
-            } else if (models.isUsed()) {
-                context.finish(End.RENEWED, "the group whose state this node was restoring is gone");
-            } else if (context.notes().hasBackup()) {
-                backup.found();
-            } else {
-                membership.found();
-            }
-            return;
+        Set<String> former = state.retained().mayHaveState();
+        if (!state.stack().isInMemory()) {
+            // Any configured member of a durable group may have its log, although this node's disk is empty.
+            former.addAll(context.settings().staticMembers());
         }
-        search.pause(nowNanos);
-        search.seeds().misconfiguration().ifPresent(why -> context.status().misconfigured(why, nowNanos));
-        tryOtherLevel();
-        if (!recovery.hasLog()) {
-            context.explain(
-                    obstacle.isEmpty() ? search.seeds().explain(found) + retainedRestart.adviceToForce() : obstacle);
+        Set<Doubt> doubts = new HashSet<>(context.notes().doubts());
+        if (!search.isQuiet(nowNanos)) {
+            doubts.add(Doubt.UNKNOWN_MEMBERS);
+        }
+        Decision decision = decide(search.seeds().unheard(former, doubts));
+        if (decision.action() == Action.CONTINUE) {
+            retainedRestart.restore();
+        } else if (decision.action() != Action.FOUND) {
+            keepSearching(decision, nowNanos);
+        } else if (models.isUsed()) {
+            context.finish(End.RENEWED, "the group whose state this node was restoring is gone");
+        } else if (context.notes().hasBackup()) {
+            backup.found();
+        } else {
+            membership.found();
         }
     }
 
-    /** Any configured member of a durable group may have its log, although this node's disk is empty. */
-    private Set<String> mustAnswer() {
-        Set<String> names = state.retained().mayHaveState();
-        if (!state.stack().isInMemory()) {
-            names.addAll(context.settings().staticMembers());
+    private Decision decide(Unheard unheard) {
+        Found found = context.settings().found();
+        StateCopy own = recovery.describe();
+        Optional<Force> force =
+                retainedRestart.dueForce().filter(how -> state.retained().index() > 0);
+        if (!own.exists()
+                && (found == Found.ALWAYS
+                        || found == Found.AUTO && search.seeds().isFirst())) {
+            own = StateCopy.FOUNDER;
         }
-        return names;
+        if (force.isPresent()) {
+            own = state.retained().describe();
+        } else if (found == Found.ALWAYS && !own.isDurable()) {
+            force = Optional.of(Force.IF_BLOCKED);
+        }
+        return RecoveryPolicy.decide(context.self().name(), own, search.seeds().copies(), unheard, force);
+    }
+
+    private void keepSearching(Decision decision, long nowNanos) {
+        search.pause(nowNanos);
+        search.seeds().misconfiguration().ifPresent(why -> context.status().misconfigured(why, nowNanos));
+        tryOtherLevel();
+        String why = decision.why();
+        if (why.isEmpty() && decision.action() == Action.WAIT) {
+            why = context.settings().found() == Found.NEVER
+                    ? "this node never founds a group (found=never)"
+                    : search.seeds().founder();
+        } else if (decision.action() == Action.WAIT && state.retained().index() > 0) {
+            why += retainedRestart.adviceToForce();
+        } else if (decision.action() == Action.WAIT && search.isQuiet(nowNanos)) {
+            why += search.seeds().lastResort();
+        }
+        if (retainedRestart.dueForce().isPresent()) {
+            retainedRestart.refuseForce(why);
+        }
+        if (!recovery.hasLog()) {
+            context.explain(search.seeds().explain(why));
+        }
     }
 
     /**
@@ -396,31 +426,6 @@ public final class Joiner {
         denied = Optional.empty();
     }
 
-    /** Why this node can't know who may have the group's state, and so does not found a group; empty if it can. */
-    private String whyMustNotFound() {
-        if (context.settings().found() == HostSettings.Found.ALWAYS) {
-            return "";
-        }
-        if (context.notes().isLastViewUnreadable()) {
-            return "this node can't read its last view of the group (CONSORT-H410), so it does not know who may have"
-                    + " the group's state: it waits for members, and does not found a group"
-                    + search.seeds().lastResort("no other node has the state");
-        }
-        if (!context.notes().isOnlySetAside()) {
-            return "";
-        }
-        return "this node set its log aside when the group was forced to continue without it, and has had no log"
-                + " since: it waits for members that have the group's log, and does not found a new group. To give up"
-                + " the state that they may have, move " + recovery.directory() + " away";
-    }
-
-    /** Whether this node founds the group if it does not exist. */
-    private boolean founds() {
-        return context.settings().found() != HostSettings.Found.NEVER
-                && whyMustNotFound().isEmpty()
-                && search.seeds().founds();
-    }
-
     /** An operator knows that nobody else has newer state. Returns false if this node has retained none, or is joining. */
     public boolean forceRetained(
             ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
@@ -429,20 +434,27 @@ public final class Joiner {
 
     /** The answer to another node that asks to join while this one is not a member either. */
     JoinResponse notInGroup(JoinRequest request) {
+        List<String> addresses = search.met(request.joiner());
+        StateCopy own = recovery.describe();
+        if (recovery.isReading() || crashReports.isReading() || recovery.hasLog()) {
+            String why = recovery.hasLog()
+                    ? "this node has the group's log and is recovering the group: "
+                    : "this node is reading its files: ";
+            return new JoinResponse(
+                    JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
+        }
+        boolean founds = !own.exists()
+                && context.settings().found() != Found.NEVER
+                && context.notes().doubts().isEmpty()
+                && search.seeds().founds();
         return new JoinResponse(
-                founds() ? JoinResponse.Verdict.FOUNDS : JoinResponse.Verdict.NOT_IN,
+                JoinResponse.Verdict.NOT_IN,
                 context.status().stateDetail(),
                 "",
-                search.met(request.joiner()),
-                state.retained().rank(),
-                List.copyOf(state.retained().mayHaveState()));
-    }
-
-    /** The answer while this node recovers the group from its log. */
-    JoinResponse recovering(JoinRequest request) {
-        String why = "this node has the group's log and is recovering the group: "
-                + context.status().stateDetail();
-        return new JoinResponse(JoinResponse.Verdict.WAIT, why, "", search.met(request.joiner()));
+                addresses,
+                0,
+                List.copyOf(state.retained().mayHaveState()),
+                founds ? StateCopy.FOUNDER : own);
     }
 
     // ---- if a step fails

@@ -165,7 +165,7 @@ public final class LogRetention implements MembershipListener {
     public void heard(MemberId from, Heartbeat heartbeat) {
         Replica replica = replicas.get(from.name());
         if (replica != null && heartbeat.receiverIsMember() && state.view().contains(from)) {
-            replica.index = Math.max(replica.index, heartbeat.index());
+            replica.index = Math.max(replica.index, heartbeat.copy().index());
         }
     }
 

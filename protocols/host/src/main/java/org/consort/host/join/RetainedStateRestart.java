@@ -127,20 +127,17 @@ final class RetainedStateRestart {
         }
     }
 
-    /** A sentence for the operator of a node that has not found the group; empty if forcing would not help. */
+    /** A sentence for the operator of a node that waits for others, and has the best copy in reach. */
     String adviceToForce() {
-        return state.retained().rank() == 0
-                        || search.seeds().betterThanRetained().isPresent()
-                ? ""
-                : ". This node has retained the group's state up to entry "
-                        + state.retained().index()
-                        + ". If nobody has newer state, continue with it: consort shell \"stack set " + context.name()
-                        + " " + state.namedStack().protocol() + " --force\"";
+        return ". This node has retained the group's state up to entry "
+                + state.retained().index()
+                + ". If nobody has newer state, continue with it: consort shell \"stack set " + context.name()
+                + " " + state.namedStack().protocol() + " --force\"";
     }
 
     /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */
     boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
-        if (state.retained().rank() == 0 || restoring) {
+        if (state.retained().index() == 0 || restoring) {
             return false;
         }
         refuseForce("superseded by a later request");
@@ -149,23 +146,9 @@ final class RetainedStateRestart {
         return true;
     }
 
-    /** A round has ended. Decides on the operator's request if all nodes in reach have been asked since, and returns true then. */
-    boolean decideForce() {
-        Optional<ForceRequest> due = forced.filter(request -> search.rounds() >= request.round());
-        due.ifPresent(this::force);
-        return due.isPresent();
-    }
-
-    private void force(ForceRequest request) {
-        Optional<String> better = search.seeds().betterThanRetained();
-        if (better.isPresent() && request.how() != Force.EVEN_IF_ORDERING) {
-            refuseForce(better.get());
-            search.pause(context.now());
-        } else if (state.retained().rank() == 0) {
-            refuseForce("this node no longer has retained state");
-        } else {
-            restore();
-        }
+    /** The operator's request, if all nodes in reach have been asked since it was made. */
+    Optional<Force> dueForce() {
+        return forced.filter(request -> search.rounds() >= request.round()).map(ForceRequest::how);
     }
 
     /** Refuses the operator's request, if there is one. */

@@ -137,12 +137,6 @@ public final class Sponsor implements MembershipListener {
     }
 
     private JoinResponse response(JoinRequest request, long nowNanos) {
-        if (recovery.isReading() || recovery.hasLog()) {
-            return joiner.recovering(request);
-        }
-        if (crashReports.isReading()) {
-            return respond(Verdict.WAIT, "this node is reading its last view of the group");
-        }
         if (context.phase() != Phase.MEMBER) {
             return joiner.notInGroup(request);
         }
@@ -188,19 +182,20 @@ public final class Sponsor implements MembershipListener {
         List<String> missing = state.missing().names().stream()
                 .filter(name -> !name.equals(id.name()))
                 .toList();
-        return new JoinResponse(Verdict.ACCEPTED, "", state.mainPath().transport, state.memberAddresses(), 0, missing);
+        return respond(Verdict.ACCEPTED, "", 0, missing);
     }
 
     private JoinResponse renew(String why, MemberId latest) {
-        JoinResponse response = respond(Verdict.RENEW, why);
-        return new JoinResponse(
-                response.verdict(), why, response.transport(), response.addresses(), latest.incarnation(), List.of());
+        return respond(Verdict.RENEW, why, latest.incarnation(), List.of());
     }
 
     private JoinResponse respond(Verdict verdict, String why) {
-        String transport = context.phase() == Phase.MEMBER ? state.mainPath().transport : "";
-        long number = verdict == Verdict.WAIT ? remainingCopies.round() : 0;
-        return new JoinResponse(verdict, why, transport, state.memberAddresses(), number, List.of());
+        return respond(verdict, why, verdict == Verdict.WAIT ? remainingCopies.round() : 0, List.of());
+    }
+
+    private JoinResponse respond(Verdict verdict, String why, long number, List<String> others) {
+        return new JoinResponse(
+                verdict, why, state.mainPath().transport, state.memberAddresses(), number, others, state.describe());
     }
 
     private void accept(JoinRequest request, long nowNanos) {
@@ -345,7 +340,7 @@ public final class Sponsor implements MembershipListener {
         if (outgoing != null) {
             outgoing.heardNanos = nowNanos;
         }
-        if (heartbeat.member()) {
+        if (heartbeat.copy().isMember()) {
             arrived(from);
         }
     }

@@ -42,8 +42,8 @@ final class EpochCleanup implements MembershipListener {
 
     /** A heartbeat has arrived. */
     void heard(Peer from, Heartbeat heartbeat) {
-        if (heartbeat.epoch() > from.epoch) {
-            from.epoch = heartbeat.epoch();
+        if (heartbeat.copy().epoch() > from.epoch) {
+            from.epoch = heartbeat.copy().epoch();
             tick();
         }
     }

@@ -23,6 +23,7 @@ import org.consort.host.epochs.Epochs;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.runtime.CrashReporter;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.DiskInUseException;
@@ -161,10 +162,12 @@ public final class CrashReports implements MembershipListener {
             reading = false;
             // An earlier incarnation in this process may have passed the members on.
             context.notes()
-                    .lastViewUnreadable(forgets && context.notes().others().isEmpty());
+                    .doubt(
+                            Doubt.LAST_VIEW_LOST,
+                            forgets && context.notes().others().isEmpty());
             last.ifPresent(this::restoreLastView);
-            if (wasInNone && context.notes().remembered().isEmpty()) {
-                context.notes().remember(List.of(context.self().name()));
+            if (wasInNone && context.notes().others().isEmpty()) {
+                context.notes().wasWith(List.of(context.self().name()));
             }
         });
     }
@@ -188,11 +191,7 @@ public final class CrashReports implements MembershipListener {
             context.finish(End.RENEWED, "the clock of this node was set back since its last start");
             return;
         }
-        if (last.left()) {
-            context.notes().remember(last.others());
-        } else {
-            context.notes().wasWith(last.others());
-        }
+        context.notes().wasWith(last.others());
         last.addresses().forEach(search::seek);
     }
 
@@ -467,7 +466,7 @@ public final class CrashReports implements MembershipListener {
         return new Update(
                 Set.copyOf(leftOut),
                 state.missing().ids(),
-                new LastView(report, List.copyOf(state.otherNames()), addressesOfOthers(), false),
+                new LastView(report, List.copyOf(state.otherNames()), addressesOfOthers()),
                 addresses,
                 message);
     }
@@ -622,10 +621,9 @@ public final class CrashReports implements MembershipListener {
      * @param left whether the others have agreed on a view without it, or there are none. If not, they may wait for its report
      */
     public void close(boolean left) {
-        // The others have the group's state. If this node returns, it asks them before it founds the group, but does
-        // not depend on their answers.
+        // The others have the group's state. If this node returns, it must hear from them before it founds the group.
         Optional<LastView> remembered = left && !state.otherNames().isEmpty()
-                ? end.map(last -> new LastView(last, List.copyOf(state.otherNames()), addressesOfOthers(), true))
+                ? end.map(last -> new LastView(last, List.copyOf(state.otherNames()), addressesOfOthers()))
                 : Optional.empty();
         // The others may not have heard that this member has left, and would wait for it.
         boolean isAlone = left && state.view().size() == 1;

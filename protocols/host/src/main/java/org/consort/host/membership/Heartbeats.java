@@ -1,5 +1,7 @@
 package org.consort.host.membership;
 
+import java.util.List;
+import java.util.Optional;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.Phase;
@@ -13,6 +15,7 @@ import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
+import org.consort.host.wire.StateCopy;
 import org.consort.spi.ByteWriter;
 
 /** Sends heartbeats to all nodes that this member is linked with, unless other frames already show that it is alive. Group's thread. */
@@ -79,7 +82,7 @@ public final class Heartbeats implements MembershipListener {
     /** The heartbeat that this member sends to a peer. */
     public Heartbeat to(Peer peer) {
         if (context.phase() != Phase.MEMBER) {
-            return Heartbeat.ofJoiner();
+            return Heartbeat.OF_JOINER;
         }
         View view = state.view();
         // Members that this one suspects don't count when two lines compare their sizes.
@@ -87,24 +90,23 @@ public final class Heartbeats implements MembershipListener {
         long gone = peers.members().stream()
                 .filter(member -> member.crashed || detector.suspects(member, now))
                 .count();
-        return Heartbeat.of(
-                        view,
-                        state.lastIndex(),
-                        state.stalled().isEmpty() && state.excluded().isEmpty(),
-                        view.contains(peer.id))
-                .with(historyFor(peer, view))
-                .inEpoch(storage.hasBegun() ? state.epoch() : state.epoch() - 1)
-                .inContactWith(view.size() - (int) gone);
-    }
 
-    private Heartbeat.History historyFor(Peer peer, View view) {
         Lineage lineage = state.lineage();
         long theirs = peer.viewLine == view.line() ? peer.viewNumber : 0;
-        return new Heartbeat.History(
+        StateCopy.Side side = new StateCopy.Side(
                 lineage.origin(),
                 lineage.entries(),
                 lineage.digestAt(view.number()),
                 lineage.minorities(),
+                view.number(),
+                view.size() - (int) gone,
+                view.oldest().ordinal());
+        StateCopy own = state.describe();
+        long epoch = storage.hasBegun() ? own.epoch() : own.epoch() - 1;
+        return new Heartbeat(
+                new StateCopy(
+                        own.kind(), own.isDurable(), own.line(), epoch, own.index(), List.of(), Optional.of(side)),
+                view.contains(peer.id),
                 theirs,
                 lineage.digestAt(theirs));
     }

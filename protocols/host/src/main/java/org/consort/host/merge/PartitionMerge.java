@@ -23,9 +23,13 @@ import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.policy.RecoveryPolicy;
+import org.consort.host.policy.RecoveryPolicy.Action;
+import org.consort.host.policy.RecoveryPolicy.Decision;
 import org.consort.host.state.GroupState;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.Heartbeat;
+import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
@@ -88,12 +92,12 @@ public final class PartitionMerge implements MembershipListener {
 
     /** A node has sent a heartbeat with its line and view. */
     public void heard(Peer from, Heartbeat theirs, long nowNanos) {
-        if (context.phase() != Phase.MEMBER || !theirs.member()) {
+        if (context.phase() != Phase.MEMBER || !theirs.copy().isMember()) {
             return;
         }
         boolean isNews = from.viewLine != theirs.line() || from.viewNumber != theirs.number();
         from.setView(theirs.line(), theirs.number());
-        if (state.excluded().isPresent() && (theirs.winner() || isInLaterEpoch(theirs))) {
+        if (state.excluded().isPresent() && (theirs.copy().kind() == Kind.ACTIVE || isInLaterEpoch(theirs))) {
             askToYield(from, nowNanos);
             return;
         }
@@ -116,7 +120,7 @@ public final class PartitionMerge implements MembershipListener {
      * last entry. The view does not change then, but this member can never reach the new epoch. It has to rejoin.
      */
     private boolean isInLaterEpoch(Heartbeat theirs) {
-        return isSameSide(theirs) && theirs.epoch() > state.epoch();
+        return isSameSide(theirs) && theirs.copy().epoch() > state.epoch();
     }
 
     /** Whether one of the two views follows the other. */
@@ -130,9 +134,9 @@ public final class PartitionMerge implements MembershipListener {
      */
     private boolean isForked(Heartbeat theirs) {
         Lineage lineage = state.lineage();
-        Heartbeat.History history = theirs.history();
-        return differ(lineage.digestAt(theirs.number()), history.digest())
-                || differ(lineage.digestAt(history.receiversNumber()), history.receiversDigest());
+
+        return differ(lineage.digestAt(theirs.number()), theirs.side().digest())
+                || differ(lineage.digestAt(theirs.receiversNumber()), theirs.receiversDigest());
     }
 
     private static boolean differ(long digest, long other) {
@@ -152,7 +156,7 @@ public final class PartitionMerge implements MembershipListener {
 
     /** The group has continued without this member. */
     private void leftBehind(Peer from, Heartbeat theirs, long nowNanos) {
-        if (theirs.history().receiversNumber() != state.view().number()) {
+        if (theirs.receiversNumber() != state.view().number()) {
             // The other side has to know this member's last view before it can tell whether both have the same history.
             sendHeartbeat(from, nowNanos);
             return;
@@ -175,37 +179,35 @@ public final class PartitionMerge implements MembershipListener {
 
     /** Another line, or another side of this one. */
     private void meet(Peer from, Heartbeat theirs, long nowNanos) {
-        View ours = state.view();
-        boolean forced = View.forces(theirs.line()) > View.forces(ours.line());
+        boolean forced = RecoveryPolicy.isSuperseded(state.describe(), theirs.copy());
         if (from.member && !forced && state.forceable().isEmpty()) {
             // It has left this member's view, and the protocol does not know that yet: it has to form a view without it
             // first.
             detector.complain(from.id, "it continued on another line without this member", nowNanos);
             return;
         }
-        if (isForeign(from, theirs)) {
-            warnOfOtherGroup(from, theirs);
-            return;
-        }
-        if (!ours(from).prevailsOver(theirs) && !promised(side(theirs), nowNanos)) {
+        Decision decision = decide(from, theirs);
+        if (decision.action() == Action.REFUSE) {
+            warn(decision.why());
+            logOtherGroup(from, theirs);
+        } else if (decision.yields() && !promised(side(theirs), nowNanos)) {
             askToYield(from, nowNanos);
         }
     }
 
     /** Names a side: its line, or if that is this member's own, the line and the oldest member. */
     private long side(Heartbeat theirs) {
-        return theirs.line() == state.view().line() ? theirs.line() ^ ~(long) theirs.eldest() : theirs.line();
+        return theirs.line() == state.view().line()
+                ? theirs.line() ^ ~(long) theirs.side().eldest()
+                : theirs.line();
     }
 
-    /**
-     * Whether the other side is a separate group to which this one must not yield: both have entries, and no operator
-     * forced one over the other. A member with a log on disk would not be admitted there anyway.
-     */
-    private boolean isForeign(Peer from, Heartbeat theirs) {
-        Heartbeat ours = ours(from);
-        return !ours.isSameGroup(theirs)
-                && View.forces(ours.line()) == View.forces(theirs.line())
-                && (state.isDurable() || ours.hasEntries() && theirs.hasEntries());
+    private Decision decide(Peer from, Heartbeat theirs) {
+        return RecoveryPolicy.decide(ours(from).copy(), from.id.name(), theirs.copy());
+    }
+
+    private boolean prevails(Peer from, Heartbeat theirs) {
+        return RecoveryPolicy.prevails(ours(from).copy(), theirs.copy());
     }
 
     /** A node denies access to this one. If this member is blocked, that may be the reason. */
@@ -233,12 +235,10 @@ public final class PartitionMerge implements MembershipListener {
         }
     }
 
-    private void warnOfOtherGroup(Peer from, Heartbeat theirs) {
+    private void logOtherGroup(Peer from, Heartbeat theirs) {
         metNanos = context.now();
-        warn("another group with this name is running, with " + from.id.name()
-                + ": neither yields, because both have their own entries or logs on disk (CONSORT-H209"
-                + " in the log says what to do)");
-        if (warnedOf.size() < GROUP_LIMIT && warnedOf.add(theirs.history().origin())) {
+
+        if (warnedOf.size() < GROUP_LIMIT && warnedOf.add(theirs.side().origin())) {
             LOG.warn(
                     "CONSORT-H209 group={} line={} another group with this name is running, with {}, line {}:"
                             + " the two were founded separately, and both have acknowledged entries or logs on disk, so"
@@ -261,7 +261,7 @@ public final class PartitionMerge implements MembershipListener {
             return;
         }
         // A member of this view may yield only if it is stuck in an earlier epoch.
-        if (from.member && (!isSameSide(theirs) || theirs.epoch() >= state.epoch())) {
+        if (from.member && (!isSameSide(theirs) || theirs.copy().epoch() >= state.epoch())) {
             return;
         }
         boolean isExcluded = state.excluded().isPresent();
@@ -270,7 +270,7 @@ public final class PartitionMerge implements MembershipListener {
                     || isExcluded && state.stalled().isEmpty()) {
                 return;
             }
-        } else if (!isExcluded && promises.size() < GROUP_LIMIT && ours(from).prevailsOver(theirs)) {
+        } else if (!isExcluded && promises.size() < GROUP_LIMIT && prevails(from, theirs)) {
             promises.put(side(theirs), nowNanos + PROMISE_FACTOR * suspicionNanos);
         } else {
             return;
@@ -285,12 +285,13 @@ public final class PartitionMerge implements MembershipListener {
     public void onYieldGrant(Peer from, ByteReader in, long nowNanos) {
         long line = in.getLong();
         Heartbeat theirs = Heartbeat.read(in);
+        in.check(theirs.copy().isMember(), "a grant from a node that is not a member");
         if (context.phase() != Phase.MEMBER || context.isLeaving()) {
             return;
         }
         if (theirs.receiverIsMember() && isSameSide(theirs)) {
             if (state.excluded().isPresent() && isInLaterEpoch(theirs)) {
-                rejoin(from, theirs, "the group began epoch " + theirs.epoch() + " without this member");
+                rejoin(from, theirs, "the group began epoch " + theirs.copy().epoch() + " without this member");
             }
             return;
         }
@@ -303,8 +304,10 @@ public final class PartitionMerge implements MembershipListener {
             return;
         }
         // An excluded member can't continue anyway.
-        boolean isForeign = state.excluded().isEmpty() && isForeign(from, theirs);
-        if (isForeign || ours(from).prevailsOver(theirs) || promised(side(theirs), nowNanos)) {
+        boolean yields = state.excluded().isPresent()
+                ? !prevails(from, theirs)
+                : decide(from, theirs).yields();
+        if (!yields || promised(side(theirs), nowNanos)) {
             return;
         }
         // The sender may be in this view: if it was forced, it left the view without the protocol, which could not
@@ -325,7 +328,7 @@ public final class PartitionMerge implements MembershipListener {
     /** Ends this member, because another one on the same side is ahead of it. */
     private void rejoin(Peer ahead, Heartbeat theirs, String why) {
         prepareToYield(ahead, theirs);
-        boolean isSure = theirs.history().receiversDigest() != Lineage.UNKNOWN;
+        boolean isSure = theirs.receiversDigest() != Lineage.UNKNOWN;
         if (isSure && state.isDurable()) {
             // The group is running, and this node has newer state than its snapshot on disk.
             context.notes()
@@ -355,6 +358,7 @@ public final class PartitionMerge implements MembershipListener {
     /** Called at every tick. From time to time it looks for other lines at the seeds. */
     public void tick(long nowNanos) {
         promises.values().removeIf(until -> until <= nowNanos);
+        search.probeFirstSeed(nowNanos);
         if (nowNanos < nextProbeNanos || context.phase() != Phase.MEMBER) {
             return;
         }
@@ -380,6 +384,7 @@ public final class PartitionMerge implements MembershipListener {
 
     /** A seed answered. */
     public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
+        search.probed(path, address, id);
         if (id.equals(context.self()) || peers.find(id) != null) {
             return;
         }

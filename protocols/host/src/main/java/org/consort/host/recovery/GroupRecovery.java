@@ -10,13 +10,13 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.View;
+import org.consort.VoterId;
 import org.consort.host.context.ForceAdvice;
 import org.consort.host.context.GroupContext;
 import org.consort.host.context.LogExtent;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
-import org.consort.host.context.RecoveryNotes;
 import org.consort.host.discovery.GroupSearch;
 import org.consort.host.epochs.FrameOrigin;
 import org.consort.host.epochs.ResolvedStack;
@@ -28,10 +28,15 @@ import org.consort.host.network.TransportAddress;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.policy.RecoveryPolicy;
+import org.consort.host.policy.RecoveryPolicy.Action;
+import org.consort.host.policy.RecoveryPolicy.Decision;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.RecoveryAnnouncement;
+import org.consort.host.wire.StateCopy;
+import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -98,7 +103,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private final FrameSender sender;
     private final GroupSearch search;
     private final LogReader reader;
-    private final RecoveryTrigger trigger;
+
     private final RecoveryTransport transport;
     private final List<RecoveringEpoch> recoveringEpochs = new ArrayList<>();
     private final long retryNanos;
@@ -113,7 +118,11 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private long waitsSinceNanos = Long.MAX_VALUE;
     private Optional<ReplacedLog> replacedLog = Optional.empty();
     private long behindSinceNanos = Long.MAX_VALUE;
+    private long neededSinceNanos = Long.MAX_VALUE;
     private boolean isRecoveredElsewhere;
+    /** A node on a line that was forced past this node's log; empty if none is known. */
+    private String supersededBy = "";
+
     private long line;
     private long nextSayNanos = Long.MIN_VALUE;
 
@@ -136,7 +145,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         this.sender = sender;
         this.search = search;
         this.reader = new LogReader(context, state, storage);
-        this.trigger = new RecoveryTrigger(context, state);
+
         this.transport = new RecoveryTransport(context, state, redirect);
         this.retryNanos = context.settings().timing().joinRetryNanos() / 2;
     }
@@ -233,7 +242,14 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             explain();
         }
         transport.tick(nowNanos);
-        trigger.tick(nowNanos);
+        if (context.phase() != Phase.MEMBER || state.stalled().isEmpty()) {
+            neededSinceNanos = Long.MAX_VALUE;
+        } else if (state.excluded().isPresent()
+                || state.voters().ids().isEmpty()
+                        && context.voterId().disk() != context.self().incarnation()) {
+            // An excluded member can't vote, nor can one whose new log has not begun. With its log on disk, it can.
+            voterHasLog(context.self().name(), nowNanos);
+        }
         if (ignoredLog.isPresent() && context.phase() == Phase.JOINING) {
             rereadLogIfNotAdmitted(nowNanos, readySinceNanos);
         }
@@ -267,7 +283,13 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         if (!is.id().equals(from)) {
             throw new MalformedException("a recovery announcement of " + is.id() + " sent by " + from);
         }
-        trigger.met(is, nowNanos);
+        if (context.phase() == Phase.MEMBER
+                && !state.view().contains(from)
+                && (state.voters().ids().contains(VoterId.of(is))
+                        || state.view().member(is.name()).isPresent())) {
+            voterHasLog(is.name(), nowNanos);
+        }
+
         isRecoveredElsewhere |= announcement.base().isPresent();
         if (recoveringEpochs.isEmpty()) {
             return false;
@@ -291,6 +313,29 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
             }
         }
         return !isForked && isBehind(announcement, nowNanos);
+    }
+
+    /** A blocked member can meet a voter that is not a member only through their logs. It ends, and its next incarnation reads its log. */
+    private void voterHasLog(String voter, long nowNanos) {
+        if (RecoveryPolicy.decide(state.describe(), voter, StateCopy.log(0)).action() == Action.RECOVER) {
+            neededSinceNanos = Math.min(neededSinceNanos, nowNanos);
+            if (nowNanos - neededSinceNanos > context.settings().timing().suspicionNanos()) {
+                context.finish(
+                        End.RENEWED,
+                        "the group can't continue (" + state.stalled() + ") without the log of " + voter
+                                + ": this member recovers from its own log");
+            }
+        }
+    }
+
+    /** Another node has this copy. If it supersedes this node's log, the entries of a recovered group would be lost. */
+    public void met(MemberId node, StateCopy copy) {
+        if (isSeeking()
+                && RecoveryPolicy.isSuperseded(StateCopy.log(state.view().line()), copy)) {
+            supersededBy = node.name();
+        } else if (supersededBy.equals(node.name()) && copy.line() == line && isSeeking()) {
+            context.finish(End.RENEWED, supersededBy + " stopped before the forced change was on its disk");
+        }
     }
 
     /** Whether this node has lacked the beginning of another node's log for a while. Until then, a third one may send the missing entries. */
@@ -354,6 +399,10 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private void explain() {
         RecoveringEpoch present = last();
         String refusal = context.notes().refusal();
+        if (refusal.isEmpty() && !supersededBy.isEmpty()) {
+            refusal = "the group was forced to continue without it. This node waits until " + supersededBy
+                    + " can admit it. If the forced group is lost, restart this node";
+        }
         if (!refusal.isEmpty()) {
             context.explain("this node has the group's log up to epoch " + present.epoch() + ", but " + refusal);
             return;
@@ -380,7 +429,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         for (int i = 0; i < recoveringEpochs.size(); i++) {
             RecoveringEpoch recovering = recoveringEpochs.get(i);
             if (frame.epoch() == (int) recovering.epoch()) {
-                recovering.frame(frame.from(), slab, offset, length);
+                if (supersededBy.isEmpty() || step == Step.SERVING) {
+                    recovering.frame(frame.from(), slab, offset, length);
+                }
                 return true;
             }
         }
@@ -546,9 +597,9 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         return state.logExtent(line, ending.isEmpty() ? salvage() : UndeliveredTail.NONE);
     }
 
-    /** Why this node must not join a group of this line: its log belongs to another one. */
-    public Optional<String> lineConflict(long otherLine) {
-        return RecoveryNotes.lineConflict(line, otherLine, storage.disk().where());
+    /** Whether this node may join a group of this line, and what becomes of its log. */
+    public Decision onJoining(long otherLine) {
+        return RecoveryPolicy.decide(describe(), "its sponsor", new StateCopy(Kind.ACTIVE, false, otherLine, 0, 0));
     }
 
     /**
@@ -557,7 +608,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
      */
     public void archiveIfSuperseded(long joined) {
         ignoredLog.ifPresent(log -> {
-            if (joined != log.line()) {
+            if (onJoining(joined).action() != Action.JOIN) {
                 storage.setAside(line, "the group was forced to continue without this node's log");
             } else if (isSuperseded(log)) {
                 if (state.stack().isInMemory()) {
@@ -636,17 +687,12 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         return step == Step.SERVING;
     }
 
-    /** The line of the log that this node has, or has given up in order to join; 0 for none. */
-    public long line() {
-        return line;
+    /** What this node has while it is not a member. That may be a log that it has given up in order to join. */
+    public StateCopy describe() {
+        return line == 0 ? state.retained().describe() : StateCopy.log(line);
     }
 
     private RecoveringEpoch last() {
         return recoveringEpochs.get(recoveringEpochs.size() - 1);
-    }
-
-    /** Where the log is on disk. */
-    public String directory() {
-        return storage.disk().where();
     }
 }

@@ -9,6 +9,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.StateMachineLookup;
+import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.runtime.DiskInUseException;
 import org.consort.host.state.GroupState;
 import org.consort.host.storage.CorruptLogException;
@@ -53,7 +54,7 @@ final class LogReader {
                 throw new CorruptLogException(storage.disk(), "the file 'owner' is missing");
             }
             disk.ifPresent(context::useDisk);
-            context.notes().onlySetAside(found.isEmpty() && LogFiles.hasSetAside(storage.disk()));
+            context.notes().doubt(Doubt.LOG_SET_ASIDE, found.isEmpty() && LogFiles.hasSetAside(storage.disk()));
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
             context.execute(() -> then.accept(found));
         } catch (DiskInUseException e) {

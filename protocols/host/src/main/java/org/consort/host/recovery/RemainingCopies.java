@@ -16,9 +16,13 @@ import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.policy.RecoveryPolicy;
+import org.consort.host.policy.RecoveryPolicy.Action;
+import org.consort.host.policy.RecoveryPolicy.Decision;
+import org.consort.host.policy.Unheard;
 import org.consort.host.state.GroupState;
-import org.consort.host.state.RetainedState;
 import org.consort.host.wire.JoinRequest;
+import org.consort.host.wire.StateCopy;
 
 /**
  * Lets a blocked in-memory group continue automatically when the reachable members have all remaining copies of its
@@ -62,7 +66,7 @@ public final class RemainingCopies {
      *
      * @param others see {@link JoinRequest#others}
      */
-    private record Asking(MemberId id, Set<String> others, long retained) {}
+    private record Asking(MemberId id, Set<String> others, StateCopy copy) {}
 
     public RemainingCopies(MemberContext context, GroupState state, Peers peers, Listener listener) {
         this.context = context;
@@ -79,11 +83,11 @@ public final class RemainingCopies {
         if (asking.size() >= LIMIT) {
             asking.keySet().retainAll(mayHaveState());
         }
-        if (context.phase() != Phase.MEMBER || request.line() != 0 || asking.size() >= LIMIT) {
+        if (context.phase() != Phase.MEMBER || request.copy().isDurable() || asking.size() >= LIMIT) {
             asking.remove(id.name());
             return;
         }
-        Asking now = new Asking(id, Set.copyOf(request.others()), request.retained());
+        Asking now = new Asking(id, Set.copyOf(request.others()), request.copy());
         if (!now.equals(asking.put(id.name(), now))) {
             confirmed.remove(id.name());
             if (mayHaveState().contains(id.name())) {
@@ -133,7 +137,16 @@ public final class RemainingCopies {
 
     /** Whether the group can't continue, and no other node can have its state. */
     public boolean noOtherNodeHasState() {
-        return isBlocked() && mayHaveState().stream().allMatch(name -> isInReach(name) || hasNothing(name));
+        return isBlocked() && decide().action() != Action.WAIT;
+    }
+
+    private Decision decide() {
+        Map<String, StateCopy> copies = new HashMap<>();
+        asking.forEach((name, node) -> copies.put(name, node.copy()));
+        Set<String> unheard = mayHaveState();
+        unheard.removeIf(name -> isInReach(name) || hasNothing(name));
+        return RecoveryPolicy.decide(
+                context.self().name(), state.describe(), copies, new Unheard(unheard, Set.of()), Optional.empty());
     }
 
     /** If all members are in reach, the protocol continues. A static policy names the nodes without which nobody may continue. */
@@ -195,21 +208,18 @@ public final class RemainingCopies {
 
             listener.lastRoundBegins();
         } else if (noOtherNodeHasState() && isInitiator()) {
-            change(nowNanos);
-            continueOrYield();
+            continueOrYield(nowNanos);
         } else {
             context.statusChanged();
         }
     }
 
-    private void continueOrYield() {
-        long last = RetainedState.rank(state.view().line(), state.lastIndex());
-        Optional<Asking> newer =
-                asking.values().stream().filter(node -> node.retained() > last).findFirst();
-        if (newer.isPresent()) {
+    private void continueOrYield(long nowNanos) {
+        Decision decision = decide();
+        change(nowNanos);
+        if (decision.yields()) {
             state.retained().retain(state, state.view().line());
-            context.finish(
-                    End.EXCLUDED, newer.get().id() + " has retained newer state; this member yields to it and rejoins");
+            context.finish(End.EXCLUDED, decision.why() + "; this member yields to it and rejoins");
         } else {
             listener.onlyCopiesRemain();
         }

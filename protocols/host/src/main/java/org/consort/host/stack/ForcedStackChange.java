@@ -1,9 +1,11 @@
 package org.consort.host.stack;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,6 +26,9 @@ import org.consort.host.ordering.OrderingWatchdog;
 import org.consort.host.peers.FrameSender;
 import org.consort.host.peers.Peer;
 import org.consort.host.peers.Peers;
+import org.consort.host.policy.RecoveryPolicy;
+import org.consort.host.policy.RecoveryPolicy.Decision;
+import org.consort.host.policy.Unheard;
 import org.consort.host.recovery.GroupRecovery;
 import org.consort.host.recovery.RemainingCopies;
 import org.consort.host.security.GroupSecurity;
@@ -33,6 +38,8 @@ import org.consort.host.wire.ForceFrame.Done;
 import org.consort.host.wire.ForceFrame.Go;
 import org.consort.host.wire.ForceFrame.Offer;
 import org.consort.host.wire.FrameKind;
+import org.consort.host.wire.StateCopy;
+import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +56,6 @@ import org.slf4j.LoggerFactory;
 public final class ForcedStackChange {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForcedStackChange.class);
-
-    private static final String NOTHING_ORDERED = "nothing is ordered although submissions are waiting";
 
     /** A forced change that was requested at this member. */
     private static final class Task {
@@ -132,22 +137,16 @@ public final class ForcedStackChange {
             return;
         }
         if (task != null) {
-            settle(
-                    outcome,
-                    new Outcome.NotExecuted<>(
-                            Outcome.Reason.REFUSED,
-                            "this node is already forcing another change; wait for its outcome"));
+            settle(outcome, refused("this node is already forcing another change; wait for its outcome"));
             return;
         }
         ProtocolStack stack = context.security().inner(wanted, currentTransport());
         if (!stack.transport().equals(currentTransport())) {
             settle(
                     outcome,
-                    new Outcome.NotExecuted<>(
-                            Outcome.Reason.REFUSED,
-                            "a forced change keeps the transport and its security level, which are '"
-                                    + currentTransport()
-                                    + "': force the protocol first, then change those without force"));
+                    refused("a forced change keeps the transport and its security level, which are '"
+                            + currentTransport()
+                            + "': force the protocol first, then change those without force"));
             return;
         }
         LOG.warn(
@@ -192,14 +191,21 @@ public final class ForcedStackChange {
         return context.phase() == Phase.MEMBER || recovery.isSeeking();
     }
 
-    /** Why the group can't order anything; empty if it can. */
-    private String whyBlocked() {
-        if (recovery.isSeeking()) {
-            return "it is being recovered from its members' logs, and too few of them have returned";
-        }
-        return state.stalled().isEmpty() && orderingWatchdog.hasStopped(context.now())
-                ? NOTHING_ORDERED
-                : state.stalled();
+    /** Whether submissions wait and nothing is ordered, although the protocol has not noticed a problem. */
+    private boolean hasStopped() {
+        return !recovery.isSeeking() && state.stalled().isEmpty() && orderingWatchdog.hasStopped(context.now());
+    }
+
+    private StateCopy describe() {
+        Kind ofMember = state.stalled().isEmpty() && !hasStopped() ? Kind.ACTIVE : Kind.BLOCKED;
+        return new StateCopy(
+                recovery.isSeeking() ? Kind.LOG : ofMember,
+                state.isDurable(),
+                state.view().line(),
+                state.epoch(),
+                state.lastIndex(),
+                undeliveredTail().progress(),
+                Optional.empty());
     }
 
     private UndeliveredTail undeliveredTail() {
@@ -232,7 +238,7 @@ public final class ForcedStackChange {
     }
 
     private void offered(Task now, MemberId from, Offer offer) {
-        if (offer.wedged().equals(NOTHING_ORDERED) && !now.submissionsWait && now.chosen.isEmpty()) {
+        if (offer.hasStopped() && !now.submissionsWait && now.chosen.isEmpty()) {
             // Members without submissions can't notice that. They judge again, now that it is known.
             orderingWatchdog.waitElsewhere(context.now());
             Task again = new Task(now.token + 1, now.stack, now.insists, now.isAutomatic, now.outcome);
@@ -252,11 +258,7 @@ public final class ForcedStackChange {
         }
         if (now.chosen.isEmpty() && now.isAutomatic) {
             now.asked.removeAll(now.offers.keySet());
-            finish(
-                    now,
-                    new Outcome.NotExecuted<>(
-                            Outcome.Reason.REFUSED,
-                            "no answer from " + now.asked + ", which may have more of the log"));
+            finish(now, refused("no answer from " + now.asked + ", which may have more of the log"));
         } else if (now.chosen.isEmpty()) {
             now.asked.retainAll(now.offers.keySet());
             choose(now);
@@ -275,13 +277,7 @@ public final class ForcedStackChange {
     }
 
     private Offer offer(long token, ProtocolStack stack, MemberId by) {
-        return new Offer(
-                token,
-                state.epoch(),
-                state.lastIndex(),
-                undeliveredTail().progress(),
-                whyBlocked(),
-                refusal(stack, by).orElse(""));
+        return new Offer(token, describe(), hasStopped(), refusal(stack, by).orElse(""));
     }
 
     private long timeoutNanos() {
@@ -309,31 +305,24 @@ public final class ForcedStackChange {
         if (now.chosen.isPresent() || !now.offers.keySet().containsAll(now.asked)) {
             return;
         }
+        Map<String, StateCopy> copies = new HashMap<>();
+        now.offers.forEach((id, offer) -> copies.put(id.name(), offer.copy()));
+        String self = context.self().name();
+        Force force = now.insists ? Force.EVEN_IF_ORDERING : Force.IF_BLOCKED;
+        Decision decision = RecoveryPolicy.decide(
+                self, Objects.requireNonNull(copies.remove(self)), copies, Unheard.NOBODY, Optional.of(force));
+        String refusal = decision.refusal().orElse("");
         MemberId best = context.self();
-        Optional<Offer> most = Optional.ofNullable(now.offers.get(best));
         for (Map.Entry<MemberId, Offer> each : now.offers.entrySet()) {
-            Offer offer = each.getValue();
-            if (offer.wedged().isEmpty() && !now.insists) {
-                finish(
-                        now,
-                        new Outcome.NotExecuted<>(
-                                Outcome.Reason.REFUSED,
-                                "the protocol is not stuck: it is still ordering at "
-                                        + each.getKey().name()
-                                        + ". Change the stack without force, or add --insist (in Java, Force.EVEN_IF_ORDERING), which loses what only unreachable members have"));
-                return;
+            String name = each.getKey().name();
+            if (refusal.isEmpty() && !each.getValue().clash().isEmpty()) {
+                refusal = name + " can't: " + each.getValue().clash();
             }
-            if (!offer.clash().isEmpty()) {
-                finish(
-                        now,
-                        new Outcome.NotExecuted<>(
-                                Outcome.Reason.REFUSED, each.getKey().name() + " can't: " + offer.clash()));
-                return;
-            }
-            if (most.isEmpty() || offer.exceeds(most.get())) {
-                best = each.getKey();
-                most = Optional.of(offer);
-            }
+            best = name.equals(decision.node()) ? each.getKey() : best;
+        }
+        if (!refusal.isEmpty()) {
+            finish(now, refused(refusal));
+            return;
         }
         now.chosen = Optional.of(best);
         now.untilNanos = context.now() + 2 * timeoutNanos();
@@ -351,8 +340,8 @@ public final class ForcedStackChange {
         if (!go.isAutomatic() && View.forces(state.view().line()) == View.forces(~0L)) {
             clash = Optional.of("the group was forced too often: found a new group");
         }
-        String wedged = whyBlocked();
-        if (clash.isPresent() || wedged.isEmpty() && !go.insists()) {
+
+        if (clash.isPresent() || describe().kind() == Kind.ACTIVE && !go.insists()) {
             String why = clash.orElse(
                     "the protocol has resumed ordering at " + context.self().name());
             return new Done(go.token(), 0, 0, 0, List.of(), why);
@@ -404,7 +393,7 @@ public final class ForcedStackChange {
 
     private void conclude(Task now, Done done) {
         if (!done.why().isEmpty()) {
-            finish(now, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, done.why()));
+            finish(now, refused(done.why()));
             return;
         }
         Set<String> missing = new TreeSet<>(done.members());
@@ -436,5 +425,9 @@ public final class ForcedStackChange {
 
     private void send(MemberId to, ForceFrame frame) {
         sender.send(to, FrameKind.FORCE, frame.write(new ByteWriter()), context.now());
+    }
+
+    private static Outcome<StackChangeResult> refused(String why) {
+        return new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, why);
     }
 }

@@ -32,6 +32,8 @@ import org.consort.host.network.NetworkPath;
 import org.consort.host.peers.NetworkPaths;
 import org.consort.host.storage.LogStorage;
 import org.consort.host.wire.LogPosition;
+import org.consort.host.wire.StateCopy;
+import org.consort.host.wire.StateCopy.Kind;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
@@ -141,6 +143,12 @@ public final class GroupState implements GroupSnapshot.Source {
                 .findFirst()
                 .flatMap(model -> model.machine().partialSnapshot(parts))
                 .map(part -> GroupSnapshot.of(head(new SubmissionIds(), List.of()), Map.of(name, part)));
+    }
+
+    /** Describes the state of this member. */
+    public StateCopy describe() {
+        Kind kind = stalled.isEmpty() && excluded.isEmpty() ? Kind.ACTIVE : Kind.BLOCKED;
+        return new StateCopy(kind, isDurable(), view().line(), epoch(), lastIndex());
     }
 
     /** Identifies the present state. */

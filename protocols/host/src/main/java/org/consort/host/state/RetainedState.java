@@ -15,6 +15,8 @@ import org.consort.host.log.LocalSnapshot;
 import org.consort.host.log.StateMachineLookup;
 import org.consort.host.storage.DivergenceLog;
 import org.consort.host.wire.LogPosition;
+import org.consort.host.wire.StateCopy;
+import org.consort.host.wire.StateCopy.Kind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +33,10 @@ public final class RetainedState {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedState.class);
 
-    private static final int INDEX_BITS = 48;
-
     private final GroupContext host;
     private volatile long index;
     private volatile long line;
+    private long epoch;
     private long number;
     private long digest;
     private long next;
@@ -59,14 +60,8 @@ public final class RetainedState {
         return index;
     }
 
-    /** For comparisons with the state of other nodes: the greater one prevails. 0 if there is none. */
-    public long rank() {
-        return index == 0 ? 0 : rank(line, index);
-    }
-
-    /** The rank of a state: a line that an operator has forced prevails over others, and then the one with more entries. */
-    public static long rank(long line, long index) {
-        return (long) View.forces(line) << INDEX_BITS | index;
+    public StateCopy describe() {
+        return index == 0 ? StateCopy.NONE : new StateCopy(Kind.RETAINED, false, line, epoch, index);
     }
 
     /** Names of the nodes that may have newer state. Each has to answer before this node continues with what it has. */
@@ -121,6 +116,7 @@ public final class RetainedState {
     private void remember(GroupState of, long nextLine) {
         saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
         index = of.lastIndex();
+        epoch = of.epoch();
         line = of.view().line();
         number = of.view().number();
         digest = of.lineage().digestAt(number);

@@ -122,7 +122,7 @@ public final class LastViewFile {
 
     /** Writes another last view. It is stable when this returns. After an exception, {@link #discard} has to follow. */
     public void write(LastView last) throws IOException {
-        boolean hasOthers = !last.others().isEmpty() && !last.left();
+        boolean hasOthers = !last.others().isEmpty();
         try {
             append(last);
         } catch (IOException e) {

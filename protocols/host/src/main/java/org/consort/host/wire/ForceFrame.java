@@ -1,6 +1,5 @@
 package org.consort.host.wire;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.consort.ProtocolStack;
 import org.consort.spi.ByteReader;
@@ -9,9 +8,6 @@ import org.consort.spi.MalformedException;
 
 /** The frames that members exchange when an operator forces another stack on a group whose protocol can't order anything. */
 public sealed interface ForceFrame {
-
-    /** The largest number of values that describe what a protocol holds. */
-    int STANDING_LIMIT = 16;
 
     /** The largest number of member names: those of two views. */
     int MEMBER_LIMIT = 2 * 255;
@@ -37,39 +33,13 @@ public sealed interface ForceFrame {
     /**
      * A member's answer.
      *
-     * @param epoch that it is in
-     * @param index the last that it delivered
-     * @param standing what its protocol holds: see {@code org.consort.spi.protocol.UndeliveredTail}
-     * @param wedged why its protocol is blocked; empty if it is not
+     * @param hasStopped as in {@link Ask}
      * @param clash why it can't run the stack; empty if it can
      */
-    record Offer(long token, long epoch, long index, List<Long> standing, String wedged, String clash)
-            implements ForceFrame {
-
-        /** Copies the list. */
-        public Offer {
-            standing = List.copyOf(standing);
-        }
-
+    record Offer(long token, StateCopy copy, boolean hasStopped, String clash) implements ForceFrame {
         @Override
         public ByteWriter write(ByteWriter out) {
-            out.putByte(2).putLong(token).putLong(epoch).putLong(index).putInt(standing.size());
-            standing.forEach(out::putLong);
-            return out.putText(wedged).putText(clash);
-        }
-
-        /** True if this member holds more than the other. */
-        public boolean exceeds(Offer other) {
-            if (epoch != other.epoch) {
-                return epoch > other.epoch;
-            }
-            for (int i = 0; i < Math.min(standing.size(), other.standing.size()); i++) {
-                int order = Long.compare(standing.get(i), other.standing.get(i));
-                if (order != 0) {
-                    return order > 0;
-                }
-            }
-            return index > other.index;
+            return copy.write(out.putByte(2).putLong(token)).putFlag(hasStopped).putText(clash);
         }
     }
 
@@ -116,7 +86,7 @@ public sealed interface ForceFrame {
         long token = in.getLong();
         ForceFrame frame = switch (kind) {
             case 1 -> new Ask(token, in.getLong(), in.getFlag(), readStack(in));
-            case 2 -> new Offer(token, in.getLong(), in.getLong(), readStanding(in), in.getText(), in.getText());
+            case 2 -> new Offer(token, StateCopy.read(in), in.getFlag(), in.getText());
             case 3 -> new Go(token, in.getLong(), in.getFlag(), in.getFlag(), readStack(in));
             case 4 -> new Done(token, in.getLong(), in.getLong(), in.getLong(), readNames(in), in.getText());
             default -> throw new MalformedException("a force frame of unknown kind " + kind);
@@ -127,15 +97,6 @@ public sealed interface ForceFrame {
 
     private static ProtocolStack readStack(ByteReader in) {
         return new ProtocolStack(in.getText(), in.getText(), in.getTexts());
-    }
-
-    private static List<Long> readStanding(ByteReader in) {
-        int count = in.count(STANDING_LIMIT, Long.BYTES);
-        List<Long> standing = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            standing.add(in.getLong());
-        }
-        return standing;
     }
 
     private static List<String> readNames(ByteReader in) {

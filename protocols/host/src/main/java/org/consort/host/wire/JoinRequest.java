@@ -13,11 +13,10 @@ import org.consort.spi.MalformedException;
  * @param address where it can be reached over the transport on which it asks. {@code joiner} has the address on its own main transport
  * @param protocols the protocols it has, each as {@link ModuleVersion} writes it
  * @param abstractions its models, sorted, in the same way
- * @param line of the group whose log it has on disk; 0 if it has none
+ * @param copy what it has of the group's state
  * @param others names of the nodes that may have the group's state, as far as it remembers. Only its own if it knows that it was in no group; none if it
  *     does not remember
  * @param round the number in the last response of the node that is asked; 0 if there was none
- * @param retained the rank of the state that it has retained since it was a member; 0 if it has none
  * @param position of the state from which it can continue if it receives the entries after it
  */
 public record JoinRequest(
@@ -25,10 +24,10 @@ public record JoinRequest(
         String address,
         List<String> protocols,
         List<String> abstractions,
-        long line,
+        StateCopy copy,
         List<String> others,
         long round,
-        long retained,
+
         LogPosition position) {
 
     /** The version of these frames. */
@@ -48,8 +47,8 @@ public record JoinRequest(
         out.putText(address);
         ViewCodec.texts(out, protocols);
         ViewCodec.texts(out, abstractions);
-        ViewCodec.texts(out.putLong(line), others);
-        return position.write(out.putLong(round).putLong(retained));
+        ViewCodec.texts(copy.write(out), others);
+        return position.write(out.putLong(round));
     }
 
     /** Reads one. */
@@ -64,11 +63,11 @@ public record JoinRequest(
                 in.getText(),
                 ViewCodec.texts(in),
                 ViewCodec.texts(in),
-                in.getLong(),
+                StateCopy.read(in),
                 ViewCodec.texts(in),
                 in.getLong(),
-                in.getLong(),
                 LogPosition.read(in));
+        in.check(!request.copy.isMember(), "a join request of a member");
         in.atEnd();
         return request;
     }

@@ -13,12 +13,19 @@ import org.consort.spi.MalformedException;
  * @param transport name of the transport that the group runs on; empty if the one that answers is not in it
  * @param addresses where members can be asked, each with its transport's name before it
  * @param number with {@link Verdict#RENEW}, the latest incarnation of the joiner's name that the group knows; with {@link Verdict#WAIT}, what the next
- *     request to the same node has to repeat; if the one that answers is not in the group, the rank of the state that it has retained; else 0
+ *     request to the same node has to repeat; else 0
  * @param others names of the nodes that may have the group's state, as far as the one that answers knows: if it is not in the group, all of them; with
  *     {@link Verdict#ACCEPTED}, those that the group continued without
+ * @param copy what the one that answers has of the group's state
  */
 public record JoinResponse(
-        Verdict verdict, String why, String transport, List<String> addresses, long number, List<String> others) {
+        Verdict verdict,
+        String why,
+        String transport,
+        List<String> addresses,
+        long number,
+        List<String> others,
+        StateCopy copy) {
 
     /** No clock produces greater incarnations, and their successors would soon overflow. */
     private static final long NUMBER_LIMIT = Long.MAX_VALUE / 2;
@@ -36,12 +43,7 @@ public record JoinResponse(
         /** The group knows this incarnation or a later one already: choose a greater one. */
         RENEW,
         /** The group runs on another transport than the one it was asked over: ask there. */
-        ELSEWHERE,
-        /**
-         * The responder is not in the group either. It is the first of its own seeds, so it founds the group if none
-         * exists.
-         */
-        FOUNDS
+        ELSEWHERE
     }
 
     /** Copies the lists. */
@@ -50,18 +52,13 @@ public record JoinResponse(
         others = List.copyOf(others);
     }
 
-    /** A response without a number and other nodes. */
-    public JoinResponse(Verdict verdict, String why, String transport, List<String> addresses) {
-        this(verdict, why, transport, addresses, 0, List.of());
-    }
-
     /** Appends it. */
     public ByteWriter write(ByteWriter out) {
         out.putByte(verdict.ordinal()).putText(why).putText(transport);
         ViewCodec.texts(out, addresses);
         out.putLong(number);
         ViewCodec.texts(out, others);
-        return out;
+        return copy.write(out);
     }
 
     /** Reads one. */
@@ -76,7 +73,8 @@ public record JoinResponse(
                 in.getText(),
                 ViewCodec.texts(in),
                 in.getLong(),
-                ViewCodec.texts(in));
+                ViewCodec.texts(in),
+                StateCopy.read(in));
         if (response.number < 0 || response.number > NUMBER_LIMIT) {
             throw new MalformedException("number " + response.number + " is out of range");
         }

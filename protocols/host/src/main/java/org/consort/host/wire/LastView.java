@@ -11,9 +11,8 @@ import org.consort.spi.MalformedException;
  * @param report what the other members have to know if this node crashes
  * @param others names of the other members, and of those that the group continued without although they may be alive
  * @param addresses of all these, each with the name of its transport
- * @param left whether the member left the group cleanly, so that the others have its state
  */
-public record LastView(CrashReport report, List<String> others, List<String> addresses, boolean left) {
+public record LastView(CrashReport report, List<String> others, List<String> addresses) {
 
     /** Copies the lists. */
     public LastView {
@@ -26,7 +25,7 @@ public record LastView(CrashReport report, List<String> others, List<String> add
         report.write(out);
         ViewCodec.texts(out, others);
         ViewCodec.texts(out, addresses);
-        return out.putByte(left ? 1 : 0);
+        return out;
     }
 
     /**
@@ -35,7 +34,7 @@ public record LastView(CrashReport report, List<String> others, List<String> add
      * @throws MalformedException if it is malformed
      */
     public static LastView read(ByteReader in) {
-        LastView read = new LastView(CrashReport.read(in), ViewCodec.texts(in), ViewCodec.texts(in), in.getByte() != 0);
+        LastView read = new LastView(CrashReport.read(in), ViewCodec.texts(in), ViewCodec.texts(in));
         in.atEnd();
         return read;
     }

@@ -5,13 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.consort.MemberId;
-import org.consort.View;
-import org.consort.host.context.HostSettings.Found;
-import org.consort.host.state.RetainedState;
+import org.consort.host.policy.Unheard;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +22,7 @@ class SeedsTest {
         seeds.newRound();
         seeds.refused("localhost:7800", ConnectFailure.SELF, "this node");
 
-        assertTrue(seeds.mayFound(Found.AUTO, Set.of(), 0), seeds.explain(Found.AUTO));
+        assertTrue(seeds.isFirst());
     }
 
     @Test
@@ -34,15 +30,15 @@ class SeedsTest {
         seeds.configure(List.of("127.0.0.1:7800", "b:7800"), Map.of());
         seeds.newRound();
         seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
-        assertEquals(false, seeds.mayFound(Found.AUTO, Set.of(), 0));
+        assertEquals(false, haveAllAnswered());
         assertEquals(false, seeds.founds());
 
         seeds.refused("b:7800", ConnectFailure.NOBODY, "");
-        assertEquals(false, seeds.mayFound(Found.AUTO, Set.of(), 0));
+        assertEquals(false, haveAllAnswered());
 
         seeds.newRound();
         seeds.refused("b:7800", ConnectFailure.NOBODY, "");
-        assertEquals(true, seeds.mayFound(Found.AUTO, Set.of(), 0));
+        assertEquals(true, haveAllAnswered());
     }
 
     /** Containers return at other addresses each time. */
@@ -63,51 +59,18 @@ class SeedsTest {
     }
 
     @Test
-    void the_node_that_has_retained_most_of_the_state_continues() {
-        seeds.configure(List.of("b:7800", "127.0.0.1:7800"), Map.of());
-        for (long[] retained : new long[][] {{0, 0, 0}, {7, 0, 1}, {7, 7, 1}, {7, 8, 0}}) {
-            seeds.newRound();
-            Seeds.Seed b = seeds.at("b:7800").orElseThrow();
-            b.id = Optional.of(new MemberId("b", 1));
-            b.update(Seeds.Status.NOT_IN, "b is not in the group either");
-            b.retained = retained[1];
-
-            assertEquals(retained[2] == 1, seeds.mayFound(Found.AUTO, Set.of("b"), retained[0]));
-        }
-        assertTrue(seeds.explain(Found.AUTO).contains("b has retained"), seeds.explain(Found.AUTO));
-        assertEquals(false, seeds.mayFound(Found.AUTO, Set.of("b", "c"), 9));
-        assertTrue(seeds.explain(Found.AUTO).contains("this node waits for c"), seeds.explain(Found.AUTO));
-    }
-
-    /** It knows by name who may have newer state. One that left in good order, and is off, has none. */
-    @Test
-    void a_silent_seed_does_not_keep_a_node_from_continuing_with_retained_state() {
-        seeds.configure(List.of("127.0.0.1:7800", "e:7800"), Map.of());
-        seeds.newRound();
-        seeds.refused("e:7800", ConnectFailure.SILENT, "no route");
-
-        assertEquals(true, seeds.mayFound(Found.AUTO, Set.of(), 7));
-        assertEquals(false, seeds.mayFound(Found.AUTO, Set.of("e"), 7));
-        assertEquals(false, seeds.mayFound(Found.AUTO, Set.of(), 0));
-    }
-
-    @Test
-    void a_state_that_an_operator_has_forced_prevails_over_a_longer_one() {
-        long forced = RetainedState.rank(View.forcedLine(1, 2), 5);
-
-        assertTrue(forced > RetainedState.rank(1, 500));
-        assertTrue(RetainedState.rank(1, 500) > RetainedState.rank(1, 499));
-    }
-
-    @Test
     void found_always_is_not_suggested_once_another_node_has_answered() {
         seeds.configure(List.of("127.0.0.1:7800", "b:7800", "c:7800"), Map.of());
         seeds.newRound();
         seeds.refused("b:7800", ConnectFailure.SILENT, "no route");
-        assertTrue(seeds.explain(Found.AUTO).contains("found=always"));
+        assertTrue(seeds.lastResort().contains("found=always"));
 
         seeds.at("c:7800").orElseThrow().update(Seeds.Status.NOT_IN, "c is not in the group either");
 
-        assertEquals(false, seeds.explain(Found.AUTO).contains("found=always"));
+        assertEquals(false, seeds.lastResort().contains("found=always"));
+    }
+
+    private boolean haveAllAnswered() {
+        return seeds.unheard(Set.of(), Set.of()).equals(Unheard.NOBODY);
     }
 }

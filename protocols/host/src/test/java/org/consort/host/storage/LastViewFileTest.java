@@ -43,7 +43,7 @@ class LastViewFileTest {
 
     private static LastView view(long number) {
         CrashReport report = new CrashReport(new MemberId("a", 7), 1, 5, number, Set.of((int) number), false);
-        return new LastView(report, List.of("b"), List.of("tcp@127.0.0.1:7800"), false);
+        return new LastView(report, List.of("b"), List.of("tcp@127.0.0.1:7800"));
     }
 
     private void write(long... numbers) throws IOException {
@@ -131,25 +131,15 @@ class LastViewFileTest {
         file.discard();
         assertThrows(IOException.class, () -> LastViewFile.read(disk));
 
-        file.write(new LastView(view(2).report(), List.of(), List.of(), false));
+        file.write(new LastView(view(2).report(), List.of(), List.of()));
         file.discard();
-        assertEquals(Optional.empty(), LastViewFile.read(disk));
-    }
-
-    @Test
-    void a_node_that_has_left_in_good_order_needs_no_view() throws IOException {
-        write(1);
-        LastViewFile file = new LastViewFile(disk);
-        file.write(new LastView(view(1).report(), List.of("b"), List.of(), true));
-        file.discard();
-
         assertEquals(Optional.empty(), LastViewFile.read(disk));
     }
 
     /** The earlier view would allow the node to found the group. */
     @Test
     void an_earlier_view_does_not_count_if_the_disk_has_no_inode_left_for_the_next() throws IOException {
-        new LastViewFile(disk).write(new LastView(view(1).report(), List.of("b"), List.of(), true));
+        new LastViewFile(disk).write(new LastView(view(1).report(), List.of(), List.of()));
         int inodes = disk.names().size();
         Disk full = (Disk) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {

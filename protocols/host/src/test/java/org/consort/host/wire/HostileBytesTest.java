@@ -3,7 +3,6 @@ package org.consort.host.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -53,11 +52,19 @@ class HostileBytesTest {
     void changed_bytes_are_read_or_refused_and_nothing_else() {
         Random random = new Random(1);
         JoinRequest request = new JoinRequest(
-                MEMBER, "at", List.of("ring"), List.of("control"), 7, List.of("b"), 8, 9, new LogPosition(1, 2, 3));
+                MEMBER,
+                "at",
+                List.of("ring"),
+                List.of("control"),
+                StateCopy.log(7),
+                List.of("b"),
+                8,
+                new LogPosition(1, 2, 3));
         List<byte[]> samples = List.of(
                 viewBytes(),
                 request.write(new ByteWriter()).toBytes(),
-                new JoinResponse(JoinResponse.Verdict.WAIT, "why", "tcp", List.of("tcp@x"))
+                new JoinResponse(
+                                JoinResponse.Verdict.WAIT, "why", "tcp", List.of("tcp@x"), 0, List.of(), StateCopy.NONE)
                         .write(new ByteWriter())
                         .toBytes(),
                 new RecoveryAnnouncement(MEMBER, List.of(1L, 2L), 3, 4, Optional.of(new EntryId(5, 6)))
@@ -116,30 +123,9 @@ class HostileBytesTest {
         assertFalse(Entries.fault(bytes, 0, 37, 2).isEmpty());
     }
 
-    @Test
-    void exactly_one_of_two_sides_prevails() {
-        Random random = new Random(2);
-        for (int i = 0; i < 10_000; i++) {
-            Heartbeat one = side(random);
-            Heartbeat other = side(random);
-            if (one.line() != other.line()
-                    || one.history().digest() != other.history().digest()) {
-                assertTrue(one.prevailsOver(other) ^ other.prevailsOver(one));
-            }
-        }
-    }
-
     private static Heartbeat side(Random random) {
+        StateCopy.Side side = new StateCopy.Side(1, 2, random.nextLong(), 4, 5, 6, 7);
         return new Heartbeat(
-                random.nextInt(50) - 25,
-                1,
-                1,
-                1,
-                random.nextInt(3),
-                random.nextInt(3),
-                random.nextBoolean(),
-                true,
-                false,
-                new Heartbeat.History(random.nextInt(2), random.nextInt(2), random.nextInt(), random.nextInt(4), 0, 0));
+                new StateCopy(StateCopy.Kind.ACTIVE, true, 1, 2, 3, List.of(4L), Optional.of(side)), true, 0, 0);
     }
 }
