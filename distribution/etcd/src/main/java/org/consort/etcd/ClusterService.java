@@ -84,15 +84,18 @@ final class ClusterService {
             MemberListResponse.Builder response =
                     MemberListResponse.newBuilder().setHeader(store.header());
             View view = store.view();
-            List<String> voters =
-                    store.group().status().voters().stream().map(VoterId::name).toList();
-            Stream.concat(view.members().stream().map(Member::name), voters.stream())
+            List<VoterId> voters = store.group().status().voters();
+            Stream.concat(
+                            view.members().stream().map(Member::name),
+                            voters.stream().map(VoterId::name))
                     .distinct()
                     .forEach(name -> {
                         ClusterMember.Builder each = response.addMembersBuilder()
                                 .setID(Store.memberId(name))
                                 .setName(name)
-                                .setIsLearner(!voters.isEmpty() && !voters.contains(name));
+                                .setIsLearner(view.member(name)
+                                        .filter(member -> isLearner(member, voters))
+                                        .isPresent());
                         // The name of a transport may end with a security level, which is not valid in a URL.
                         view.member(name)
                                 .map(Member::addresses)
@@ -103,6 +106,11 @@ final class ClusterService {
                     });
             return response.build();
         });
+    }
+
+    /** A vote belongs to a disk, not to a name. In memory, every member votes. */
+    static boolean isLearner(Member member, List<VoterId> voters) {
+        return !voters.isEmpty() && !voters.contains(VoterId.of(member));
     }
 
     CompletableFuture<StatusResponse> status() {
