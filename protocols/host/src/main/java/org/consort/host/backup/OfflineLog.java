@@ -1,10 +1,8 @@
 package org.consort.host.backup;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Properties;
 import java.util.ServiceLoader;
 import org.consort.Delivery;
 import org.consort.MemberId;
@@ -13,6 +11,7 @@ import org.consort.host.log.GroupSnapshot;
 import org.consort.host.runtime.Disk;
 import org.consort.host.storage.EpochLogFiles;
 import org.consort.host.storage.LogFiles;
+import org.consort.host.storage.LogOwner;
 import org.consort.host.storage.SnapshotFile;
 import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
@@ -42,10 +41,7 @@ public final class OfflineLog {
             throw new IOException(
                     "there is no log in " + disk.where() + ": specify the directory data/log-GROUP of a durable group");
         }
-        Properties owner = new Properties();
-        try (InputStream in = disk.open("owner")) {
-            owner.load(in);
-        }
+        LogOwner owner = LogOwner.read(disk);
         EpochLogFiles files = logs.get(logs.size() - 1);
         GroupSnapshot.Head head = SnapshotFile.read(disk, files.snapshotFile(), GroupSnapshot::readHead);
         // Nobody answers, so it does not matter for which voter the instance acts.
@@ -71,7 +67,7 @@ public final class OfflineLog {
         machine.deliverCommitted();
         // The machine stays open, because the tail borrows its slabs. They are on the heap.
         return new SavedState(
-                owner.getProperty("group", ""),
+                owner.group(),
                 use -> SnapshotFile.read(disk, files.snapshotFile(), use),
                 head,
                 tail,

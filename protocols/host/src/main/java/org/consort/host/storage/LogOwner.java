@@ -22,7 +22,24 @@ public record LogOwner(String group, VoterId voter) {
     private static final String FILE = "owner";
     private static final String UNFINISHED = "owner.unfinished";
     private static final int LIMIT_BYTES = 1 << 12;
-    private static final Pattern CONTENT = Pattern.compile("(.*\\n)disk = ([0-9a-f]{1,16})\\n", Pattern.DOTALL);
+    private static final Pattern CONTENT = Pattern.compile("node = (.*)\\ngroup = (.*)\\ndisk = ([0-9a-f]{1,16})\\n");
+
+    /** Reads the owner of a log. Throws {@link CorruptLogException} if its file is damaged. */
+    public static LogOwner read(Disk disk) throws IOException {
+        Matcher content;
+        try (InputStream in = disk.open(FILE)) {
+            content = CONTENT.matcher(new String(in.readNBytes(LIMIT_BYTES), StandardCharsets.UTF_8));
+        }
+        if (!content.matches()) {
+            throw new CorruptLogException(disk, FILE, 0, "it does not name the node, the group and the disk");
+        }
+        try {
+            return new LogOwner(
+                    content.group(2), new VoterId(content.group(1), Long.parseUnsignedLong(content.group(3), 16)));
+        } catch (IllegalArgumentException e) {
+            throw new CorruptLogException(disk, FILE, 0, String.valueOf(e.getMessage()));
+        }
+    }
 
     /**
      * Checks that what is on this disk belongs to this owner, or to nobody yet.
@@ -34,23 +51,16 @@ public record LogOwner(String group, VoterId voter) {
         if (!disk.names().contains(FILE)) {
             return OptionalLong.empty();
         }
-        String written;
-        try (InputStream in = disk.open(FILE)) {
-            written = new String(in.readNBytes(LIMIT_BYTES), StandardCharsets.UTF_8);
-        }
-        Matcher content = CONTENT.matcher(written);
-        if (!content.matches()) {
-            throw new CorruptLogException(disk, FILE, 0, "it does not name the node, the group and the disk");
-        }
-        if (!content.group(1).equals(text())) {
+        LogOwner found = read(disk);
+        if (!found.text().equals(text())) {
             throw new CorruptLogException("the log in " + disk.where() + " belongs to "
-                    + content.group(1).strip().replace("\n", ", ")
+                    + found.text().strip().replace("\n", ", ")
                     + ", and this is " + text().strip().replace("\n", ", ")
                     + ". If this node was renamed, restore its old name. A log must not be copied to another"
                     + " node: if it was, move the directory away, and this node gets the group's state from the"
                     + " other members");
         }
-        return OptionalLong.of(Long.parseUnsignedLong(content.group(2), 16));
+        return OptionalLong.of(found.voter().disk());
     }
 
     /** Marks the disk as this owner's, unless it is marked already. Must be done before anything is written to the log. */
