@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.consort.Delivery;
+import org.consort.Force;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
@@ -36,6 +38,7 @@ import org.consort.database.Key;
 import org.consort.database.LockRequest;
 import org.consort.host.ConsortNode;
 import org.consort.host.modules.HostModules;
+import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.JvmEnvironment;
 import org.consort.spi.Settings;
 import org.consort.spi.model.Entry;
@@ -64,6 +67,7 @@ class BackupCommandsTest {
             settings -> settings.protocol("quorum").with("quorum.storage", "durable");
     private Database database;
     private Path file;
+    private volatile long clockAheadMillis;
 
     @BeforeEach
     void back_up_one_row() throws IOException {
@@ -104,6 +108,20 @@ class BackupCommandsTest {
             revision = put("lost");
         }
         assertEquals(List.of("saved", "later", "saved"), values);
+    }
+
+    @Test
+    void a_restore_is_refused_if_the_clock_is_behind_the_last_forced_line() throws IOException {
+        clockAheadMillis = 3_600_000;
+        group.changeStack(group.stack(), Force.EVEN_IF_ORDERING).join();
+        run(0, "restore", backup("forced"), "--to", log("new"));
+        stop_all();
+        clockAheadMillis = 0;
+
+        Group restored = start("new");
+
+        assertThrows(CompletionException.class, restored.joined()::join);
+        assertSays("clock is too far behind", restored.stateDetail());
     }
 
     @Test
@@ -227,9 +245,19 @@ class BackupCommandsTest {
         Node node = ConsortNode.open(
                 NodeSettings.named(name).with("tcp", "port", "0").with("tcp", "bind", "127.0.0.1"),
                 new HostModules(load(TransportFactory.class), load(ProtocolFactory.class), load(ModelFactory.class)),
-                new JvmEnvironment(name, folder.resolve(name), true));
+                environment(name));
         nodes.add(node);
         return node.join(stack.apply(GroupSettings.named("g").seeds(seeds).with("found.delay.ms", "0")), new Faulty());
+    }
+
+    private Environment environment(String name) {
+        Environment real = new JvmEnvironment(name, folder.resolve(name), true);
+        return (Environment) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Environment.class},
+                (proxy, method, arguments) -> method.getName().equals("timeBasedId")
+                        ? (Object) (real.timeBasedId() + (clockAheadMillis << Short.SIZE))
+                        : method.invoke(real, arguments));
     }
 
     private static <T> List<T> load(Class<T> type) {

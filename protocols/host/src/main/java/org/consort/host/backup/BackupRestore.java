@@ -87,7 +87,7 @@ public final class BackupRestore {
         state.vote().forget();
         long line = context.environment().timeBasedId();
         // Revisions and fencing tokens continue from the time of the line.
-        if (View.startMillis(line) <= View.startMillis(state.lineage().origin())) {
+        if (View.startMillis(line) <= state.lineage().restartMillis()) {
             fail("revisions would repeat, because this machine's clock is too far behind. Correct it");
             return;
         }

@@ -22,6 +22,7 @@ public final class Lineage {
     private static final int TIMELINES_KEPT = 1024;
 
     private long origin;
+    private long restartMillis;
     private long entries;
     private long number;
     private long minorities;
@@ -51,6 +52,11 @@ public final class Lineage {
         return origin;
     }
 
+    /** The latest time at which the group was founded or {@linkplain View#restartsAfter restarted}. Revisions and fencing tokens continue from it. */
+    public long restartMillis() {
+        return restartMillis;
+    }
+
     /** How many user entries the group has ordered. */
     public long entries() {
         return entries;
@@ -77,6 +83,7 @@ public final class Lineage {
     /** The group was founded with this view. */
     public void found(View view) {
         origin = view.line();
+        restartMillis = View.startMillis(origin);
         entries = 0;
         java.util.Arrays.fill(digests, UNKNOWN);
         digests[(int) (view.number() % KEPT)] = digest(1, view);
@@ -103,6 +110,9 @@ public final class Lineage {
         number = view.number();
         digests[(int) (number % KEPT)] = digest(last, view);
         history = digest(history, view);
+        if (view.restartsAfter(from.line())) {
+            restartMillis = Math.max(restartMillis, View.startMillis(view.line()));
+        }
         if (stayed == 0) {
             timelines.put(view.index(), history);
             if (timelines.size() > TIMELINES_KEPT) {
@@ -141,7 +151,7 @@ public final class Lineage {
         for (long digest : digests) {
             out.putLong(digest);
         }
-        out.putInt(timelines.size());
+        out.putLong(restartMillis).putInt(timelines.size());
         timelines.forEach((index, id) -> out.putLong(index).putLong(id));
     }
 
@@ -155,6 +165,7 @@ public final class Lineage {
         for (int i = 0; i < KEPT; i++) {
             digests[i] = in.getLong();
         }
+        restartMillis = in.getLong();
         timelines.clear();
         for (int left = in.getInt(0, TIMELINES_KEPT); left > 0; left--) {
             timelines.put(in.getLong(), in.getLong());
