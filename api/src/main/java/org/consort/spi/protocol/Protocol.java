@@ -173,7 +173,7 @@ public interface Protocol {
      */
     default void deliverCommitted() {}
 
-    /** Called only after {@link #resume}. Empty if this protocol catches up its voters without the host. */
+    /** Called only after {@link #resume}. If it is empty, a voter whose log ends in an earlier epoch can't help to recover this one. */
     default Optional<RecoveredLog> recoveredLog() {
         return Optional.empty();
     }

@@ -1,6 +1,5 @@
 package org.consort.host.backup;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,7 +7,6 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.log.GroupSnapshot;
-import org.consort.host.log.StateMachineLookup;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.MemberModels;
 import org.consort.host.state.GroupState;
@@ -27,18 +25,12 @@ public final class BackupRestore {
     private final GroupState state;
     private final Membership membership;
     private final MemberModels models;
-    private boolean isRestoring;
 
     public BackupRestore(MemberContext context, GroupState state, Membership membership, MemberModels models) {
         this.context = context;
         this.state = state;
         this.membership = membership;
         this.models = models;
-    }
-
-    /** Whether another thread is restoring the models. */
-    public boolean isRestoring() {
-        return isRestoring;
     }
 
     /** Ends this member, because joining a running group would ignore the backup. */
@@ -50,26 +42,22 @@ public final class BackupRestore {
 
     /** Restores the models, and then founds the group. */
     public void found() {
-        isRestoring = true;
+
         context.explain("this node is restoring the state of its models from a backup");
-        models.renew();
+
         List<String> absent = new ArrayList<>(models.names());
-        StateMachineLookup machines = state.machines();
-        context.executors().transfer().execute(() -> {
-            try {
-                SavedState saved = BackupFile.read(context.disk(), LogFiles.BACKUP);
-                saved.snapshot().read(in -> GroupSnapshot.restore(in, machines, absent::remove));
-                context.execute(() -> restored(saved, absent));
-            } catch (OutOfMemoryError e) {
-                GroupSnapshot.failOutOfMemory(context);
-            } catch (IOException | RuntimeException | Error e) {
-                context.execute(() -> fail(e.toString()));
-            }
-        });
+        models.restore(
+                machines -> {
+                    SavedState saved = BackupFile.read(context.disk(), LogFiles.BACKUP);
+                    saved.snapshot().read(in -> GroupSnapshot.restore(in, machines, absent::remove));
+                    return saved;
+                },
+                saved -> restored(saved, absent),
+                e -> fail(e.toString()));
     }
 
     private void restored(SavedState saved, List<String> absent) {
-        isRestoring = false;
+
         GroupSnapshot.Head old = saved.head();
         Optional<String> refusal = state.adopt(new GroupSnapshot.Head(
                 old.epoch(),

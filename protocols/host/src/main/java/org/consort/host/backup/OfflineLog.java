@@ -3,6 +3,7 @@ package org.consort.host.backup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import org.consort.Delivery;
 import org.consort.MemberId;
@@ -36,13 +37,13 @@ public final class OfflineLog {
      * @throws IOException if the log is damaged, or there is none
      */
     public static SavedState read(Disk disk) throws IOException {
-        List<EpochLogFiles> logs = LogFiles.read(disk);
-        if (logs.isEmpty()) {
+        Optional<EpochLogFiles> log = LogFiles.read(disk);
+        if (log.isEmpty()) {
             throw new IOException(
                     "there is no log in " + disk.where() + ": specify the directory data/log-GROUP of a durable group");
         }
         LogOwner owner = LogOwner.read(disk);
-        EpochLogFiles files = logs.get(logs.size() - 1);
+        EpochLogFiles files = log.get();
         GroupSnapshot.Head head = SnapshotFile.read(disk, files.snapshotFile(), GroupSnapshot::readHead);
         // Nobody answers, so it does not matter for which voter the instance acts.
         MemberId self = new MemberId("offline", 0);

@@ -310,7 +310,7 @@ public final class Joiner {
 
     /** Whether another thread is restoring the models. */
     public boolean isRestoring() {
-        return backup.isRestoring() || retainedRestart.isRestoring() || receiver != null && receiver.isRestoring();
+        return models.isRestoring() || receiver != null && receiver.isRestoring();
     }
 
     // ---- 4. ready
@@ -341,7 +341,7 @@ public final class Joiner {
     // ---- if no member is found
 
     private void endRound(long nowNanos) {
-        if (receiver != null || backup.isRestoring() || !search.endRound()) {
+        if (receiver != null || models.isRestoring() || !search.endRound()) {
             return;
         }
         Set<String> former = state.retained().mayHaveState();

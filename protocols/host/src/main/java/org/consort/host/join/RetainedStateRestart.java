@@ -1,6 +1,5 @@
 package org.consort.host.join;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +14,6 @@ import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.discovery.GroupSearch;
 import org.consort.host.log.GroupSnapshot;
-import org.consort.host.log.StateMachineLookup;
 import org.consort.host.membership.Membership;
 import org.consort.host.models.MemberModels;
 import org.consort.host.recovery.TransportRedirect;
@@ -42,7 +40,6 @@ final class RetainedStateRestart {
     private final GroupSearch search;
     private final TransportRedirect redirect;
     private Optional<ForceRequest> forced = Optional.empty();
-    private boolean restoring;
 
     RetainedStateRestart(
             MemberContext context,
@@ -59,37 +56,19 @@ final class RetainedStateRestart {
         this.redirect = redirect;
     }
 
-    /** Whether another thread is restoring the models. */
-    boolean isRestoring() {
-        return restoring;
-    }
-
     /** No other node is in the group, and none has retained more of its state. */
     void restore() {
-        restoring = true;
 
         context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");
         state.retained().makeRoom();
-        models.renew();
-        StateMachineLookup machines = state.machines();
-
-        context.executors().transfer().execute(() -> {
-            try {
-                GroupSnapshot.Head head = state.retained().restore(machines);
-                context.execute(() -> restored(head));
-            } catch (OutOfMemoryError e) {
-                GroupSnapshot.failOutOfMemory(context);
-            } catch (IOException | RuntimeException | Error e) {
-                context.execute(() -> {
-                    state.retained().abandon();
-                    context.finish(End.RENEWED, "the retained state can't be restored: " + e);
-                });
-            }
+        models.restore(state.retained()::restore, this::restored, e -> {
+            state.retained().abandon();
+            context.finish(End.RENEWED, "the retained state can't be restored: " + e);
         });
     }
 
     private void restored(GroupSnapshot.Head head) {
-        restoring = false;
+
         if (context.phase() != Phase.JOINING) {
             return;
         }
@@ -137,7 +116,7 @@ final class RetainedStateRestart {
 
     /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */
     boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
-        if (state.retained().index() == 0 || restoring) {
+        if (state.retained().index() == 0 || models.isRestoring()) {
             return false;
         }
         refuseForce("superseded by a later request");

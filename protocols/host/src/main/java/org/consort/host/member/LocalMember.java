@@ -474,7 +474,7 @@ public final class LocalMember {
         End end = asked == End.EXCLUDED ? excluded() : asked;
         String why = end == End.EJECTED ? context.ejection() : because;
         long now = context.now();
-        boolean restoring = joiner.isRestoring() || recovery.isRestoring();
+        boolean restoring = joiner.isRestoring();
         List<String> addresses = new ArrayList<>(peers.addresses());
         addresses.addAll(end == End.MOVED ? search.addresses() : List.of());
         retainState(end);

@@ -1,12 +1,16 @@
 package org.consort.host.models;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.host.context.MemberContext;
+import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LogApplier;
+import org.consort.host.log.StateMachineLookup;
 import org.consort.host.ordering.LinearizableReads;
 import org.consort.host.ordering.VoteAnswers;
 import org.consort.host.runtime.TimerQueue;
@@ -25,6 +29,12 @@ public final class MemberModels {
     private final Map<Integer, ModelContext> contexts = new HashMap<>();
     private final TimerQueue timers = new TimerQueue();
     private boolean used;
+    private boolean isRestoring;
+
+    /** Reads a snapshot into state machines. Transfer executor. */
+    public interface Source<T> {
+        T restore(StateMachineLookup machines) throws IOException;
+    }
 
     public MemberModels(
             MemberContext context,
@@ -55,6 +65,30 @@ public final class MemberModels {
             start();
         }
         used = true;
+    }
+
+    /** Restores new state machines from a local snapshot. Nothing else may use them until one of the callbacks runs. */
+    public <T> void restore(Source<T> source, Consumer<T> then, Consumer<Throwable> failed) {
+        renew();
+        isRestoring = true;
+        StateMachineLookup machines = applier.models();
+        context.executors().transfer().execute(() -> {
+            try {
+                T result = source.restore(machines);
+                context.execute(() -> {
+                    isRestoring = false;
+                    then.accept(result);
+                });
+            } catch (OutOfMemoryError e) {
+                GroupSnapshot.failOutOfMemory(context);
+            } catch (IOException | RuntimeException | Error e) {
+                context.execute(() -> failed.accept(e));
+            }
+        });
+    }
+
+    public boolean isRestoring() {
+        return isRestoring;
     }
 
     /** Whether something may have been restored into the state machines. A new group must not begin with that. */

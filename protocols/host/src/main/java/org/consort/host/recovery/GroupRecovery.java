@@ -32,7 +32,9 @@ import org.consort.host.policy.RecoveryPolicy;
 import org.consort.host.policy.RecoveryPolicy.Action;
 import org.consort.host.policy.RecoveryPolicy.Decision;
 import org.consort.host.state.GroupState;
+import org.consort.host.storage.EpochLogFiles;
 import org.consort.host.storage.LogStorage;
+import org.consort.host.storage.SnapshotFile;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.RecoveryAnnouncement;
 import org.consort.host.wire.StateCopy;
@@ -56,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li><b>Read</b> the files of the log. Every member begins here. If there are none, the recovery is over.
  *   <li><b>Restore</b> the models from the newest snapshot.
- *   <li><b>Resume</b> the protocol of each epoch that is on disk, from its records.
+ *   <li><b>Resume</b> the protocol of the newest epoch on disk, from its records.
  *   <li><b>Find</b> the other nodes that have the log.
  *   <li><b>End</b> the old epochs: their protocols deliver what was committed, and agree on the members that continue.
  *   <li><b>Continue</b> in a new epoch with those members. The old protocols run until all of them have begun it.
@@ -109,7 +111,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     private final long retryNanos;
     private Step step = Step.NOTHING;
     private Optional<Ending> ending = Optional.empty();
-    private boolean restoring;
+
     /** The log that this node has given up in order to join. */
     private Optional<LogExtent> ignoredLog = Optional.empty();
     /** The log's own stack, if the log ends with a change to a stack in memory. See {@code docs/adr/0055-leaving-durable-storage.md}. */
@@ -144,7 +146,7 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         this.peers = peers;
         this.sender = sender;
         this.search = search;
-        this.reader = new LogReader(context, state, storage);
+        this.reader = new LogReader(context, storage);
 
         this.transport = new RecoveryTransport(context, state, redirect);
         this.retryNanos = context.settings().timing().joinRetryNanos() / 2;
@@ -168,37 +170,46 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
 
     // ---- 2. restore
 
-    private void logRead(List<LogReader.Found> found) {
+    private void logRead(Optional<LogReader.Found> found) {
         if (found.isEmpty()) {
             step = Step.NOTHING;
             return;
         }
-        GroupSnapshot.Head newest = found.get(found.size() - 1).head();
+        GroupSnapshot.Head newest = found.get().head();
         if (transport.redirectIfElsewhere(newest)) {
             return;
         }
         line = newest.view().line();
         state.retained().makeRoom();
-        models.renew();
+
         context.explain("this node is restoring the state of its models from its log");
-        restoring = true;
-        reader.restore(found, this::restored);
+        EpochLogFiles files = found.get().files();
+        LOG.info(
+                "group={} member={} log=found dir={} epoch={} index={} bytes={}",
+                context.name(),
+                context.self(),
+                storage.disk().where(),
+                newest.epoch(),
+                newest.lastIndex(),
+                files.bytes());
+        models.restore(
+                machines -> SnapshotFile.read(
+                        storage.disk(), files.snapshotFile(), in -> GroupSnapshot.restore(in, machines)),
+                head -> restored(files, head),
+                e -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e));
     }
 
-    // ---- 3. resume the protocols
+    // ---- 3. resume the protocol
 
-    private void restored(List<LogReader.Found> found) {
-        restoring = false;
+    private void restored(EpochLogFiles files, GroupSnapshot.Head head) {
         step = Step.SEEKING;
-        Optional<String> missing = state.adopt(found.get(found.size() - 1).head());
+        Optional<String> missing = state.adopt(head);
         if (missing.isPresent()) {
             context.finish(End.FAILED, "the group can't be recovered from this node's log: " + missing.get());
             return;
         }
         try {
-            for (int i = 0; i < found.size(); i++) {
-                resume(found.get(i), i == found.size() - 1);
-            }
+            resume(files, head);
         } catch (MalformedException e) {
             context.finish(
                     End.FAILED,
@@ -207,27 +218,27 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         }
     }
 
-    private void resume(LogReader.Found found, boolean isPresent) {
-        GroupSnapshot.Head head = found.head();
-        RecoveringEpoch recovering =
-                create(head.epoch(), state.stackOf(head.stack()).orElseThrow());
+    private void resume(EpochLogFiles files, GroupSnapshot.Head head) {
+        RecoveringEpoch recovering = create();
         Protocol machine = recovering.machine();
-        recovering.setLog(storage.reopen(found.files(), machine, isPresent));
-        found.files().replay(machine::recovered);
-        machine.resume(
-                new EpochStart(head.epoch(), head.view(), head.lastIndex() + 1, List.of(), false, VoterSet.NONE),
-                context.now());
-        if (!isPresent) {
-            machine.stop().forEach(block -> block.slab().release());
-        }
-        recovering.returned(context.introduction(), context.now());
+        recovering.setLog(storage.reopen(files, machine));
+        files.replay(machine::recovered);
+        start(recovering);
         head.view().members().stream()
                 .flatMap(member -> TransportAddress.of(member).stream())
                 .forEach(address -> search.learn(address.seenFrom(state.mainPath().transport)));
     }
 
-    private RecoveringEpoch create(long epoch, ResolvedStack stack) {
-        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, epoch);
+    private void start(RecoveringEpoch recovering) {
+        EpochStart start =
+                new EpochStart(state.epoch(), state.view(), state.lastIndex() + 1, List.of(), false, state.voters());
+        recovering.machine().resume(start, context.now());
+        recovering.returned(context.introduction(), context.now());
+    }
+
+    private RecoveringEpoch create() {
+        ResolvedStack stack = state.stack();
+        RecoveringEpoch recovering = new RecoveringEpoch(context, peers, sender, this, state.epoch());
         MemberId voter = new MemberId(context.self().name(), context.voterId().disk());
         recovering.setMachine(stack.factory().create(stack.settings(), voter, recovering));
         recoveringEpochs.add(recovering);
@@ -541,15 +552,12 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
      */
     private void beginLog(List<byte[]> records) {
         ResolvedStack stack = state.stack();
-        RecoveringEpoch recovering = create(state.epoch(), stack);
+        RecoveringEpoch recovering = create();
         Protocol machine = recovering.machine();
         storage.open(stack.factory(), stack.settings(), machine, records.isEmpty())
                 .ifPresent(recovering::setLog);
         records.forEach(record -> machine.recovered(Slab.of(ByteBuffer.wrap(record)), 0, record.length));
-        machine.resume(
-                new EpochStart(state.epoch(), state.view(), state.lastIndex() + 1, List.of(), false, state.voters()),
-                context.now());
-        recovering.returned(context.introduction(), context.now());
+        start(recovering);
         nextSayNanos = context.now();
         behindSinceNanos = Long.MAX_VALUE;
     }
@@ -664,11 +672,6 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
     /** True until this node knows what it has on disk. Meanwhile it does not look for the group. */
     public boolean isReading() {
         return step == Step.READING;
-    }
-
-    /** True while another thread is restoring the models. */
-    public boolean isRestoring() {
-        return restoring;
     }
 
     /** True if this node is in no group but has the log of one, so that it must not found another. */

@@ -1,17 +1,14 @@
 package org.consort.host.recovery;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.log.GroupSnapshot;
-import org.consort.host.log.StateMachineLookup;
 import org.consort.host.policy.Unheard.Doubt;
 import org.consort.host.runtime.DiskInUseException;
-import org.consort.host.state.GroupState;
 import org.consort.host.storage.CorruptLogException;
 import org.consort.host.storage.EpochLogFiles;
 import org.consort.host.storage.LogFiles;
@@ -21,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads this node's log, and restores the models from its newest snapshot. A damaged log ends the member, with the reason and what to do.
+ * Reads this node's log. A damaged log ends the member, with the reason and what to do.
  */
 final class LogReader {
 
@@ -32,24 +29,24 @@ final class LogReader {
     public record Found(EpochLogFiles files, GroupSnapshot.Head head) {}
 
     private final MemberContext context;
-    private final GroupState state;
+
     private final LogStorage storage;
 
-    LogReader(MemberContext context, GroupState state, LogStorage storage) {
+    LogReader(MemberContext context, LogStorage storage) {
         this.context = context;
-        this.state = state;
+
         this.storage = storage;
     }
 
-    /** Reads the log. Storage executor; the callback gets what was found, oldest first, on the group's thread. */
-    void read(Consumer<List<Found>> then) {
+    /** Reads the log. Storage executor; the callback gets what was found on the group's thread. */
+    void read(Consumer<Optional<Found>> then) {
         try {
             OptionalLong disk = storage.owner().check(storage.disk());
-            List<Found> found = new ArrayList<>();
-            for (EpochLogFiles files : LogFiles.read(storage.disk())) {
-                found.add(new Found(
-                        files, SnapshotFile.read(storage.disk(), files.snapshotFile(), GroupSnapshot::readHead)));
-            }
+            EpochLogFiles files = LogFiles.read(storage.disk()).orElse(null);
+            Optional<Found> found = files == null
+                    ? Optional.empty()
+                    : Optional.of(new Found(
+                            files, SnapshotFile.read(storage.disk(), files.snapshotFile(), GroupSnapshot::readHead)));
             if (disk.isEmpty() && !found.isEmpty()) {
                 throw new CorruptLogException(storage.disk(), "the file 'owner' is missing");
             }
@@ -71,31 +68,5 @@ final class LogReader {
                     "the log of this node in " + storage.disk().where() + " can't be read: " + e
                             + "; make sure that the directory is readable, then start the node again"));
         }
-    }
-
-    /** Restores the newest snapshot. Nothing else uses the models meanwhile. */
-    void restore(List<Found> found, Consumer<List<Found>> then) {
-        Found present = found.get(found.size() - 1);
-        LOG.info(
-                "group={} member={} log=found dir={} epoch={} index={} bytes={}",
-                context.name(),
-                context.self(),
-                storage.disk().where(),
-                present.head().epoch(),
-                present.head().lastIndex(),
-                present.files().bytes());
-        StateMachineLookup models = state.machines();
-        context.executors().transfer().execute(() -> {
-            try {
-                SnapshotFile.read(
-                        storage.disk(), present.files().snapshotFile(), in -> GroupSnapshot.restore(in, models));
-                context.execute(() -> then.accept(found));
-            } catch (OutOfMemoryError e) {
-                GroupSnapshot.failOutOfMemory(context);
-            } catch (IOException | RuntimeException | Error e) {
-                context.execute(
-                        () -> context.finish(End.FAILED, "the state in this node's log can't be restored: " + e));
-            }
-        });
     }
 }

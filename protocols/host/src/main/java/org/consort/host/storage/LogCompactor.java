@@ -127,7 +127,7 @@ final class LogCompactor {
         SnapshotFile file = new SnapshotFile(disk, epochLog.number(), epochLog.generation());
         context.executors().transfer().execute(() -> {
             try {
-                publish(file, file.write(continues, taken::writeTo));
+                publish(file, file.write(taken::writeTo));
             } catch (IOException | RuntimeException | Error e) {
                 // Perhaps writing never began, and nothing has released the snapshot.
                 taken.discard();

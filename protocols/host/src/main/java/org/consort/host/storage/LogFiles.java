@@ -3,7 +3,7 @@ package org.consort.host.storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -42,19 +42,18 @@ public final class LogFiles {
     }
 
     /**
-     * The epoch logs that count, oldest first. The last one is the current one; those before it are kept for members that have not ended their
-     * epochs. Empty if there is nothing to recover.
+     * The newest epoch log. Its snapshot replaces all earlier ones. Empty if there is nothing to recover.
      *
      * @throws CorruptLogException if something that was stable is missing, or is not what was written
      * @throws IOException if the disk can't be read
      */
-    public static List<EpochLogFiles> read(Disk disk) throws IOException {
+    public static Optional<EpochLogFiles> read(Disk disk) throws IOException {
         for (String name : disk.names()) {
             if (name.startsWith(ASIDE) && name.endsWith(RENAMING)) {
                 rename(disk, name.substring(0, name.length() - RENAMING.length()));
             }
         }
-        return new LogFiles(disk).epochLogs();
+        return new LogFiles(disk).newest();
     }
 
     /** The highest number of an epoch log that has a file here. */
@@ -182,27 +181,19 @@ public final class LogFiles {
         }
     }
 
-    private List<EpochLogFiles> epochLogs() throws IOException {
-        TreeMap<Long, LogFileName> newest = new TreeMap<>();
+    private Optional<EpochLogFiles> newest() throws IOException {
         for (String name : names) {
             if (LogFileName.isUnfinished(name)) {
                 disk.delete(name);
             }
-            LogFileName.snapshotOf(name)
-                    .ifPresent(file ->
-                            newest.merge(file.epochLog(), file, (a, b) -> a.generation() > b.generation() ? a : b));
         }
+        Optional<LogFileName> newest = names.stream()
+                .flatMap(name -> LogFileName.snapshotOf(name).stream())
+                .max(Comparator.comparingLong(LogFileName::epochLog).thenComparingLong(LogFileName::generation));
         if (newest.isEmpty() && names.contains(MARK)) {
             throw new CorruptLogException(disk, "the snapshot is missing, so the log can't be read");
         }
-        List<EpochLogFiles> epochLogs = new ArrayList<>();
-        for (LogFileName snapshot : newest.descendingMap().values()) {
-            epochLogs.add(0, epochLog(snapshot));
-            if (!SnapshotFile.continues(disk, snapshot.text())) {
-                break;
-            }
-        }
-        return epochLogs;
+        return newest.isEmpty() ? Optional.empty() : Optional.of(epochLog(newest.get()));
     }
 
     private EpochLogFiles epochLog(LogFileName snapshot) throws IOException {

@@ -117,13 +117,11 @@ public final class LogStorage implements EpochLog.Owner {
     }
 
     /** Reopens the epoch log of a machine that is recovered from it. */
-    public EpochLog reopen(EpochLogFiles files, Protocol machine, boolean isPresent) {
+    public EpochLog reopen(EpochLogFiles files, Protocol machine) {
         EpochLog epochLog = new EpochLog(files.lastGeneration(), folder, this);
         epochLog.goOnBehind(files);
         all.add(new Kept(epochLog, machine));
-        if (isPresent) {
-            present = new LogCompactor(context, disk, epochLog, machine, true, snapshotStored);
-        }
+        present = new LogCompactor(context, disk, epochLog, machine, true, snapshotStored);
         return epochLog;
     }
 

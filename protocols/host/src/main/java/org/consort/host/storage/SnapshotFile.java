@@ -9,13 +9,13 @@ import java.util.zip.CRC32C;
 import org.consort.host.runtime.Disk;
 
 /**
- * A snapshot of a group's state on disk: {@code magic 8 | continues 1}, what is written to it, {@code length 8 | crc 4}. It gets its name
+ * A snapshot of a group's state on disk: {@code magic 8}, what is written to it, {@code length 8 | crc 4}. It gets its name
  * when all of it is stable.
  */
 public final class SnapshotFile {
 
-    private static final long MAGIC = 0x31_504E_53_5453_4E43L;
-    private static final int HEADER_BYTES = Long.BYTES + 1;
+    private static final long MAGIC = 0x32_504E_53_5453_4E43L;
+    private static final int HEADER_BYTES = Long.BYTES;
     private static final int TRAILER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -53,17 +53,15 @@ public final class SnapshotFile {
     /**
      * Writes it, without its name yet.
      *
-     * @param continues whether older epoch logs belong to the same incarnation, and are still needed
      * @return its length in bytes
      */
-    public long write(boolean continues, Content content) throws IOException {
+    public long write(Content content) throws IOException {
         disk.delete(name.unfinished());
         try (Disk.Appender appender = disk.create(name.unfinished())) {
             Out out = new Out(appender);
             out.write(ByteBuffer.allocate(HEADER_BYTES)
                     .order(ByteOrder.LITTLE_ENDIAN)
                     .putLong(MAGIC)
-                    .put((byte) (continues ? 1 : 0))
                     .array());
             content.writeTo(out);
             out.end();
@@ -96,13 +94,6 @@ public final class SnapshotFile {
         try (InputStream in = disk.open(file)) {
             in.skipNBytes(HEADER_BYTES);
             return use.read(new Limited(in, length));
-        }
-    }
-
-    static boolean continues(Disk disk, String file) throws IOException {
-        check(disk, file);
-        try (InputStream in = disk.open(file)) {
-            return in.readNBytes(HEADER_BYTES)[HEADER_BYTES - 1] == 1;
         }
     }
 

@@ -263,7 +263,7 @@ class EpochLogTest implements EpochLog.Owner {
     private void publishSnapshot() throws IOException {
         runStorageThread();
         SnapshotFile snapshot = new SnapshotFile(disk, 1, log.generation());
-        snapshot.write(false, out -> out.write(1));
+        snapshot.write(out -> out.write(1));
         snapshot.publish();
         LogFiles.dropGenerationsBefore(disk, 1, log.generation());
         log.begins(log.generation());

@@ -33,7 +33,7 @@ class LogFilesTest {
         disk = new JvmDisk(folder);
         writer = new SegmentWriter(disk, 1 << 20, new AtomicLong());
         SnapshotFile snapshot = new SnapshotFile(disk, 1, 1);
-        snapshot.write(false, out -> out.write(new byte[] {1, 2, 3}));
+        snapshot.write(out -> out.write(new byte[] {1, 2, 3}));
         snapshot.publish();
         Files.move(folder.resolve("000001-000001.snapshot"), folder.resolve("kept"));
         Files.delete(folder.resolve("has-log"));
@@ -59,7 +59,7 @@ class LogFilesTest {
     void refuses_a_log_without_its_snapshots() throws IOException {
         write(1, "a");
         SnapshotFile snapshot = new SnapshotFile(disk, 1, 1);
-        snapshot.write(false, out -> out.write(1));
+        snapshot.write(out -> out.write(1));
         snapshot.publish();
         Files.delete(folder.resolve("000001-000001.snapshot"));
 
@@ -172,7 +172,7 @@ class LogFilesTest {
         write(1, "a");
         write(1, "b");
         publish();
-        EpochLogFiles files = LogFiles.read(disk).get(0);
+        EpochLogFiles files = LogFiles.read(disk).orElseThrow();
         writer.close();
         writer = new SegmentWriter(disk, 1 << 20, new AtomicLong());
         writer.goOnBehind(files);
@@ -199,8 +199,9 @@ class LogFilesTest {
 
     private List<String> read() throws IOException {
         List<String> read = new ArrayList<>();
-        List<EpochLogFiles> epochLogs = LogFiles.read(disk);
-        epochLogs.get(epochLogs.size() - 1).replay((slab, offset, length) -> {
+        EpochLogFiles files = LogFiles.read(disk).orElseThrow();
+        SnapshotFile.read(disk, files.snapshotFile(), in -> in.readAllBytes());
+        files.replay((slab, offset, length) -> {
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < length; i++) {
                 text.append((char) slab.bytes().get(offset + i));
@@ -217,7 +218,7 @@ class LogFilesTest {
         }
 
         try (Disk crashed = new JvmDisk(directory)) {
-            assertEquals(List.of(), LogFiles.read(crashed));
+            assertTrue(LogFiles.read(crashed).isEmpty());
             assertEquals(
                     List.of("aside-1-000001-000001-000001.log", "aside-1-000001-000001.snapshot"),
                     crashed.names().stream().filter(name -> name.contains("1")).toList());
