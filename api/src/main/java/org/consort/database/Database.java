@@ -226,7 +226,7 @@ public interface Database {
 
     /**
      * Discards the old versions of rows that were overwritten up to this revision. The group compacts automatically when the history
-     * exceeds 65,536 writes or 64 MiB.
+     * exceeds 65,536 writes, 64 MiB, or its share of the memory budget.
      */
     CompletableFuture<Long> compact(long revision);
 

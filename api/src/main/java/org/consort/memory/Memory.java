@@ -60,7 +60,8 @@ public interface Memory {
     /**
      * Creates a region of zeros. If a region of this name and size already exists, that one is used. Returns the index of
      * the entry that created it. Rejected with {@link MemoryError#REGION_EXISTS} if it has another size, and with
-     * {@link MemoryError#QUOTA} if the total size of all regions would exceed this node's setting {@code memory.limit.bytes}.
+     * {@link MemoryError#QUOTA} if the total size of all regions would exceed the memory budget, or this node's setting
+     * {@code memory.limit.bytes} if it has one.
      * Memory is allocated as bytes are written, 64 KiB at a time.
      *
      * @throws IllegalArgumentException if the name is invalid, or the size not from 1 to {@link RegionInfo#MAX_SIZE_BYTES}

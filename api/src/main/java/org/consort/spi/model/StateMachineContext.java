@@ -101,6 +101,11 @@ public interface StateMachineContext {
         return group().isOperator(member);
     }
 
+    /** How much memory this model may use. */
+    default MemoryBudget memory() {
+        return MemoryBudget.NOMINAL;
+    }
+
     /** Runs a task on the group's thread. */
     void execute(Runnable task);
 

@@ -164,6 +164,11 @@ public final class GatedContext implements ProtocolContext {
     }
 
     @Override
+    public long logBudgetBytes() {
+        return context.logBudgetBytes();
+    }
+
+    @Override
     public long responseTimeoutNanos(MemberId peer) {
         return context.responseTimeoutNanos(peer);
     }

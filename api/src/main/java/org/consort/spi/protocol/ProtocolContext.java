@@ -5,6 +5,7 @@ import java.util.List;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.spi.Frame;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.transport.Channel;
 
 /**
@@ -107,6 +108,11 @@ public interface ProtocolContext {
      */
     default long responseTimeoutNanos(MemberId peer) {
         return 150_000_000L;
+    }
+
+    /** How many bytes of entries the members can afford to keep for a slow member. It changes with the members, and with their other groups. */
+    default long logBudgetBytes() {
+        return MemoryShare.LOG.of(MemoryShare.NOMINAL_HEAP_BYTES);
     }
 
     /** Reports that communication with a member fails although it is not suspected. The host then treats it as suspected. */

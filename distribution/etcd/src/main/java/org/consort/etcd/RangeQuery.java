@@ -13,13 +13,14 @@ import org.consort.etcd.proto.KeyValue;
 import org.consort.etcd.proto.RangeRequest;
 import org.consort.etcd.proto.RangeResponse;
 import org.consort.etcd.proto.ResponseHeader;
+import org.consort.spi.MemoryShare;
 
 /** A range request: which rows to fetch, and how to filter, sort and cut them. */
 final class RangeQuery {
 
     /** A response is in memory several times while it is sent. */
     private static final long RESPONSE_BYTES =
-            Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16);
+            Math.min(1 << 30, MemoryShare.ETCD_RESPONSE.of(Runtime.getRuntime().maxMemory()));
 
     private final RangeRequest request;
     private final KeyRange range;

@@ -37,6 +37,7 @@ import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
 import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.WatchRequest;
+import org.consort.spi.MemoryShare;
 
 /** The methods of the API, and what all calls have in common: limits, timeouts, and the wish for a leader. Event loop. */
 final class Routes {
@@ -64,7 +65,9 @@ final class Routes {
 
     Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
         this.store = store;
-        long bytes = settings.limits().bufferBytes();
+        long bytes = Math.min(
+                settings.limits().bufferBytes(),
+                MemoryShare.ETCD_REQUESTS.of(Runtime.getRuntime().maxMemory()));
         this.limit = new CallLimit("the clients", MOST_CALLS, bytes, client -> EtcdError.TOO_MANY_REQUESTS);
         this.anonymousLimit = new CallLimit(
                 "clients without permissions",

@@ -5,25 +5,23 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.consort.spi.MemoryShare;
 
 /** All requests that the server is processing. Limits the memory for their bodies, and lets them end before the server stops. Thread-safe. */
 final class Exchanges {
 
-    private static final int REQUESTS_HEAP_SHARE = 16;
-    private static final int RESPONSES_HEAP_SHARE = 8;
-
     /** Has a permit for each byte that the bodies of requests may take together. */
-    final Semaphore requestMemory = memory(REQUESTS_HEAP_SHARE);
+    final Semaphore requestMemory = memory(MemoryShare.HTTP_REQUESTS);
 
     /** The same for responses. It is separate, so that incomplete requests can't hold back responses. */
-    final Semaphore responseMemory = memory(RESPONSES_HEAP_SHARE);
+    final Semaphore responseMemory = memory(MemoryShare.HTTP_RESPONSES);
 
     private final Semaphore idle = new Semaphore(Integer.MAX_VALUE);
     private volatile boolean stopping;
 
-    private static Semaphore memory(int heapShare) {
+    private static Semaphore memory(MemoryShare share) {
         return new Semaphore(
-                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / heapShare));
+                (int) Math.min(Integer.MAX_VALUE, share.of(Runtime.getRuntime().maxMemory())));
     }
 
     /** Begins an exchange. It has no time limit of its own: those who produce the response have one. */

@@ -54,7 +54,7 @@ public class RingFrames {
         log = new ViewLog(
                 RingTopology.of(view, members.get(1).id(), 1),
                 1,
-                new BacklogLimit(new RingSettings(1, 1 << 20, 0)),
+                new BacklogLimit(new RingSettings(1, 1 << 20, 0), () -> 0),
                 sink);
         frames = new DataFrame(log);
         block = new Block(0, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.allocate(bytes)), 0, bytes);

@@ -22,6 +22,7 @@ import org.consort.host.context.GroupContext;
 import org.consort.host.context.GroupContext.GroupExecutors;
 import org.consort.host.context.GroupStatus;
 import org.consort.host.context.HostSettings;
+import org.consort.host.context.NodeMemory;
 import org.consort.host.context.RecoveryNotes;
 import org.consort.host.context.SeedSources;
 import org.consort.host.metrics.GroupCounters;
@@ -47,6 +48,7 @@ public final class ConsortNode implements Node {
     private final NodeSettings settings;
     private final ModuleRegistry modules;
     private final Environment environment;
+    private final NodeMemory memory;
     private final Map<String, HostedGroup> groups = new TreeMap<>();
     private boolean closed;
     private volatile Optional<Thread> shutdownHook = Optional.empty();
@@ -55,6 +57,7 @@ public final class ConsortNode implements Node {
         this.settings = settings;
         this.modules = modules;
         this.environment = environment;
+        this.memory = new NodeMemory(environment.heapBytes());
     }
 
     /**
@@ -90,7 +93,13 @@ public final class ConsortNode implements Node {
                 throw new IllegalStateException("node " + name() + " is already a member of group " + group.name());
             }
             Request request = request(group, own);
-            hosted = new HostedGroup(context(request), this::left);
+            NodeMemory.GroupMemory part = memory.open();
+            try {
+                hosted = new HostedGroup(context(request, part), this::left);
+            } catch (RuntimeException | Error e) {
+                part.close();
+                throw e;
+            }
             groups.put(group.name(), hosted);
         }
         hosted.begin();
@@ -157,12 +166,15 @@ public final class ConsortNode implements Node {
     /** A group's security, and the counters that it reports to. */
     private record Protection(GroupCounters counters, GroupSecurity security) {}
 
-    private GroupContext context(Request request) {
+    private GroupContext context(Request request, NodeMemory.GroupMemory part) {
         String group = request.group().name();
         HostSettings.Bounds bounds = request.checked().bounds();
         String prefix = "consort-" + group;
         GroupExecutors executors = new GroupExecutors(
-                new Callbacks(group, environment.executor(prefix + "-callbacks"), bounds.callbackBytes()),
+                new Callbacks(
+                        group,
+                        environment.executor(prefix + "-callbacks"),
+                        () -> bounds.callbacks().bytes(part)),
                 environment.executor(prefix + "-transfer"),
                 environment.executor(prefix + "-records"),
                 environment.pool(prefix + "-worker", bounds.workers()),
@@ -189,8 +201,15 @@ public final class ConsortNode implements Node {
                 executors,
                 environment.disk(group),
                 request.protection().counters(),
-                settings.properties(),
-                request.protection().security());
+                properties(),
+                request.protection().security(),
+                part);
+    }
+
+    private Map<String, String> properties() {
+        Map<String, String> all = new TreeMap<>(settings.properties());
+        all.put(NodeMemory.HEAP_PROPERTY, String.valueOf(environment.heapBytes()));
+        return all;
     }
 
     private List<ModelFactory> models(GroupSettings group, ModelFactory... own) {

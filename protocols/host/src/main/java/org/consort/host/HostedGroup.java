@@ -238,6 +238,7 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         }
         status.state(State.LEFT, why);
         retained.discard();
+        host.memory().close();
         whenLeft.accept(this);
         // Another node with this name can open the files when the last one is written.
         host.executors().storage().execute(() -> {

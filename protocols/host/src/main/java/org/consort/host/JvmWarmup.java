@@ -311,6 +311,11 @@ final class JvmWarmup {
         public void complain(MemberId peer, String why) {}
 
         @Override
+        public long logBudgetBytes() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
         public long responseTimeoutNanos(MemberId peer) {
             return 150_000_000L;
         }

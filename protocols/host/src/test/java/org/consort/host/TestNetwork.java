@@ -23,6 +23,7 @@ import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.host.runtime.JvmDisk;
+import org.consort.spi.MemoryShare;
 
 /** A simulated network for tests: one queue of events, virtual time, links that can be cut. Everything runs on the caller's thread. */
 final class TestNetwork {
@@ -45,6 +46,9 @@ final class TestNetwork {
     private final Path directory;
     /** Whether nodes find their files again when they restart. */
     boolean keepsFiles;
+
+    /** The heap of nodes that are started from now on. */
+    long heapBytes = MemoryShare.NOMINAL_HEAP_BYTES;
 
     /** How many frames may be on their way over one link. */
     int room = Integer.MAX_VALUE;
@@ -159,6 +163,7 @@ final class TestNetwork {
     final class TestEnvironment implements Environment {
         private final String node;
         private final boolean keeps = keepsFiles;
+        private final long heap = heapBytes;
 
         TestEnvironment(String node) {
             this.node = node;
@@ -205,6 +210,11 @@ final class TestNetwork {
             while (!future.isDone() && !events.isEmpty() && events.peek().atNanos() <= until) {
                 step();
             }
+        }
+
+        @Override
+        public long heapBytes() {
+            return heap;
         }
 
         @Override

@@ -65,7 +65,7 @@ final class Leader implements VotePredicate {
 
     /** Something became stable. If the disk has caught up, asks the members to send refused blocks again. */
     void stored() {
-        if (turnedAway && context.durable().waitingBytes() <= context.settings().logBytes() / 2) {
+        if (turnedAway && context.durable().waitingBytes() <= context.logLimitBytes() / 2) {
             turnedAway = false;
             askForMore();
         }
@@ -99,7 +99,7 @@ final class Leader implements VotePredicate {
         if (other != null) {
             beats.submitted(other);
         }
-        if (context.durable().waitingBytes() > context.settings().logBytes()) {
+        if (context.durable().waitingBytes() > context.logLimitBytes()) {
             turnedAway = true;
             return;
         }
@@ -456,7 +456,7 @@ final class Leader implements VotePredicate {
      *     members, and they could not elect another leader
      */
     private void complainOfTheStuck(boolean isAnswered) {
-        boolean isNearlyFull = log.bytes() > context.settings().logBytes() / 4 * 3;
+        boolean isNearlyFull = log.bytes() > context.logLimitBytes() / 4 * 3;
         Predicate<Progress> isAwaited = other ->
                 isNearlyFull && other.matched() < delivery.kept() && log.view().contains(other.id());
         Progress stuck = targets.stuck(isAwaited, beats.limit());

@@ -8,7 +8,7 @@ import org.consort.spi.Settings;
  *
  * @param windowBytes how many bytes of its own blocks a member may have in flight, and how many bytes of all blocks a
  *     leader sends to one member ahead of its answers
- * @param logBytes how many bytes are kept for the slowest member before the others wait for it
+ * @param logBytes how many bytes are kept for the slowest member before the others wait for it; 0 if the memory budget decides
  * @param leastSilenceNanos the configured election timeout, or 0: the host's response timeout applies if it is longer
  * @param storage what outlives a process
  */
@@ -25,14 +25,22 @@ record QuorumSettings(int windowBytes, long logBytes, long leastSilenceNanos, St
     private static final long MILLI = 1_000_000;
     private static final long ELECTION_NANOS = 500 * MILLI;
     private static final int BEATS = 10;
+    private static final long DEFAULT_LOG_BYTES = 1 << 26;
 
     static QuorumSettings of(Settings settings) {
         settings.allow(List.of("window.bytes", "log.bytes", "election.timeout.ms", "storage"));
         return new QuorumSettings(
                 (int) settings.number("window.bytes", 1 << 20, 1 << 12, 1 << 26),
-                settings.number("log.bytes", 1 << 26, 1 << 16, 1L << 34),
+                settings.number("log.bytes", 0, 1 << 16, 1L << 34),
                 MILLI * settings.number("election.timeout.ms", 0, 50, 60_000),
                 settings.choice("storage", Storage.MEMORY));
+    }
+
+    /** The limit of the log, if the memory budget allows this much. A log that holds only a few windows would make healthy members seem slow. */
+    long logLimitBytes(long budgetBytes) {
+        // A checkpoint copies the log on its way to the disk.
+        long affordable = isDurable() ? budgetBytes / 2 : budgetBytes;
+        return logBytes > 0 ? logBytes : Math.min(DEFAULT_LOG_BYTES, Math.max(8L * windowBytes, affordable));
     }
 
     boolean isDurable() {

@@ -23,6 +23,11 @@ record RaftContext(
         DurableState durable,
         boolean resumed) {
 
+    /** How many bytes are kept for the slowest member. */
+    long logLimitBytes() {
+        return settings.logLimitBytes(host.logBudgetBytes());
+    }
+
     /** The heartbeat interval of a leader that has nothing to send. */
     long heartbeatNanos() {
         return settings.heartbeatNanos(host.responseTimeoutNanos(self));

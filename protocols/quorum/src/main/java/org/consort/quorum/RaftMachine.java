@@ -146,8 +146,8 @@ final class RaftMachine {
         return !leaving
                 && !delivery.isFounding()
                 && pendingBlocks.bytes() < context.settings().windowBytes()
-                && log.bytes() < context.settings().logBytes()
-                && durable.waitingBytes() < context.settings().logBytes();
+                && log.bytes() < context.logLimitBytes()
+                && durable.waitingBytes() < context.logLimitBytes();
     }
 
     /** The leader state of this member; null if it does not lead the current term. */

@@ -1,5 +1,7 @@
 package org.consort.ring;
 
+import java.util.function.LongSupplier;
+
 /**
  * Bounds what a member keeps for bypassed members. While they are silent, the ring runs at full speed until the limit is reached. While one
  * of them catches up, the ring may add one byte for every two that it confirms, so it does catch up.
@@ -9,7 +11,7 @@ final class BacklogLimit {
     /** A member that has confirmed nothing for this long is not catching up. A full backlog also stops the ring for this long. */
     private static final long PATIENCE_NANOS = 160_000_000L;
 
-    private final long limitBytes;
+    private final LongSupplier limit;
     private final int windowBytes;
     private long bytes;
 
@@ -23,8 +25,8 @@ final class BacklogLimit {
     /** When the backlog last shrank, or last had room while no member was catching up. */
     private long progressNanos;
 
-    BacklogLimit(RingSettings settings) {
-        this.limitBytes = settings.backlogBytes();
+    BacklogLimit(RingSettings settings, LongSupplier budgetBytes) {
+        this.limit = () -> settings.backlogLimitBytes(budgetBytes.getAsLong());
         this.windowBytes = settings.windowBytes();
     }
 
@@ -42,6 +44,7 @@ final class BacklogLimit {
 
     /** Called periodically while a member is bypassed. */
     void tick(long nowNanos) {
+        long limitBytes = limit.getAsLong();
         if (hasShrunk || !isCatchingUp && bytes < limitBytes) {
             progressNanos = nowNanos;
         }
@@ -53,6 +56,7 @@ final class BacklogLimit {
 
     /** How many bytes all members of the ring together may have in flight. */
     long allowanceBytes() {
+        long limitBytes = limit.getAsLong();
         return isCatchingUp ? Math.min(creditBytes, limitBytes - bytes) : limitBytes - bytes;
     }
 

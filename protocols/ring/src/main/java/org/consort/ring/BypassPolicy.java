@@ -36,7 +36,7 @@ final class BypassPolicy {
 
     /** False if this view could not do without any of its members. */
     boolean isPossible() {
-        return settings.backlogBytes() > 0
+        return settings.backlogBytes() != 0
                 && ring.view().policy() != View.Policy.LAST_SURVIVOR
                 && ring.size() > leastLength(ring.size());
     }

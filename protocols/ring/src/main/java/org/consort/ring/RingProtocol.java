@@ -45,7 +45,7 @@ final class RingProtocol implements Protocol {
         this.self = self;
         this.context = new GatedContext(context);
         this.reads = new ReadIndex(this.context);
-        this.backlogLimit = new BacklogLimit(settings);
+        this.backlogLimit = new BacklogLimit(settings, context::logBudgetBytes);
     }
 
     @Override

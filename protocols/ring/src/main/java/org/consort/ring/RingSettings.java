@@ -10,7 +10,7 @@ import org.consort.spi.Settings;
  * @param resilience how many members besides the sequencer hold a block before it counts as stable; more than the group
  *     has means all
  * @param windowBytes how many bytes of its own blocks a member may have in flight
- * @param backlogBytes how many bytes a member keeps for bypassed members; 0 if no member is ever bypassed
+ * @param backlogBytes how many bytes a member keeps for bypassed members; 0 if no member is ever bypassed; negative if the memory budget decides
  */
 record RingSettings(int resilience, int windowBytes, long backlogBytes) {
 
@@ -21,16 +21,19 @@ record RingSettings(int resilience, int windowBytes, long backlogBytes) {
     private static final long DEFAULT_BACKLOG_BYTES = 1L << 26;
     private static final long MOST_BACKLOG_BYTES = 1L << 32;
 
-    /** By default, the backlog takes at most this fraction of the heap. */
-    private static final int HEAP_SHARE = 8;
+    private static final long FROM_BUDGET = -1;
 
     static RingSettings of(Settings settings) {
         settings.allow(List.of("resilience", "window.bytes", "backlog.bytes"));
-        long backlogBytes = Math.min(DEFAULT_BACKLOG_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
         return new RingSettings(
                 (int) settings.number("resilience", ALL, 0, ALL),
                 (int) settings.number("window.bytes", DEFAULT_WINDOW_BYTES, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES),
-                settings.number("backlog.bytes", backlogBytes, 0, MOST_BACKLOG_BYTES));
+                settings.number("backlog.bytes", FROM_BUDGET, 0, MOST_BACKLOG_BYTES));
+    }
+
+    /** The limit of the backlog, if the memory budget allows this much. */
+    long backlogLimitBytes(long budgetBytes) {
+        return backlogBytes == FROM_BUDGET ? Math.min(DEFAULT_BACKLOG_BYTES, budgetBytes) : backlogBytes;
     }
 
     /** Refuses a resilience under which a view could be formed without any holder of a stable block. */

@@ -13,7 +13,8 @@ class BacklogLimitTest {
     private static final long LIMIT_BYTES = 1 << 26;
     private static final long PERIOD_MILLIS = 20;
 
-    private final BacklogLimit limit = new BacklogLimit(new RingSettings(RingSettings.ALL, WINDOW_BYTES, LIMIT_BYTES));
+    private final BacklogLimit limit =
+            new BacklogLimit(new RingSettings(RingSettings.ALL, WINDOW_BYTES, LIMIT_BYTES), () -> 0);
     private long nowMillis;
 
     @Test

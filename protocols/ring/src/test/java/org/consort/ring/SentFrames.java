@@ -19,7 +19,7 @@ class SentFrames implements ProtocolContext {
 
     /** An empty log that acts through this context. */
     ViewLog log(RingTopology ring) {
-        return new ViewLog(ring, 2, new BacklogLimit(new RingSettings(RingSettings.ALL, 1 << 20, 0)), this);
+        return new ViewLog(ring, 2, new BacklogLimit(new RingSettings(RingSettings.ALL, 1 << 20, 0), () -> 0), this);
     }
 
     /** An acceptor with an empty log that acts through this context. */

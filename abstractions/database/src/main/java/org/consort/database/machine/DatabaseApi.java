@@ -18,7 +18,6 @@ import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
-import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.LeaseInfo;
@@ -82,7 +81,7 @@ final class DatabaseApi implements Database {
     @Override
     public CompletableFuture<Long> put(String table, Key key, byte[] value) {
         ByteBuffer entry = RequestCodec.put(Names.check("table name", table), checked(key), checked(value));
-        return ValueFuture.of(limit.allows(store(), table, key, value.length) ? write(entry) : full());
+        return ValueFuture.of(writeRows(entry, ResponseCodec::number));
     }
 
     @Override
@@ -92,7 +91,7 @@ final class DatabaseApi implements Database {
                     + ": use the revision of the row that was read, or 0 if the row must not exist");
         }
         ByteBuffer entry = RequestCodec.putIf(Names.check("table name", table), checked(key), revision, checked(value));
-        return ValueFuture.of(limit.allows(store(), table, key, value.length) ? write(entry) : full());
+        return ValueFuture.of(writeRows(entry, ResponseCodec::number));
     }
 
     @Override
@@ -111,7 +110,7 @@ final class DatabaseApi implements Database {
                 .map(machine -> machine.context().wallClockMillis())
                 .orElse(0L);
         ByteBuffer entry = RequestCodec.transaction(kind, transaction, clockMillis);
-        return limit.allows(store(), transaction.steps()) ? submit(entry, ResponseCodec::committed) : full();
+        return writeRows(entry, ResponseCodec::committed);
     }
 
     @Override
@@ -359,8 +358,10 @@ final class DatabaseApi implements Database {
                 : at.get().context().submit(entry, Delivery.ATOMIC).thenApply(reply);
     }
 
-    private <T> CompletableFuture<Outcome<T>> full() {
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(DatabaseError.QUOTA, limit.refusal(store())));
+    private <T> CompletableFuture<Outcome<T>> writeRows(
+            ByteBuffer request, Function<Outcome<ByteBuffer>, Outcome<T>> reply) {
+        Optional<DatabaseStateMachine> at = registry.serving();
+        return at.isEmpty() ? notYet() : submit(limit.entry(request, at.get()), reply);
     }
 
     /** Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls itself. */

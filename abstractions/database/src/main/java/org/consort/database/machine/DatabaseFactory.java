@@ -44,10 +44,9 @@ public final class DatabaseFactory implements ModelFactory {
     @Override
     public Model create(Settings settings, Group group) {
         Settings known = settings.allow(List.of(ATTEMPTS, LIMIT));
-        long half = Runtime.getRuntime().maxMemory() / 2;
         return new DatabaseModel(
                 group,
                 (int) known.number(ATTEMPTS, ATTEMPTS_BY_DEFAULT, 1, MOST_ATTEMPTS),
-                new HeapLimit(known.number(LIMIT, half, 0, Long.MAX_VALUE)));
+                new HeapLimit(known.number(LIMIT, HeapLimit.FROM_BUDGET, 0, Long.MAX_VALUE)));
     }
 }

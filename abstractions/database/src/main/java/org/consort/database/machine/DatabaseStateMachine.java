@@ -24,7 +24,9 @@ import org.consort.models.Names;
 import org.consort.models.Responses;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.model.Entry;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 
@@ -91,6 +93,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         state.store().history().release(registry.watchers().readUpTo());
         long ticks = state.store().ticks();
         ByteBuffer response = dispatch(entry, in);
+        context().memory().reportState(state.store().heldBytes());
         outages.applied(entry, state.store().ticks() != ticks, state);
         return entry.isLocal() && !response.hasRemaining() ? Responses.number(revision(entry)) : response;
     }
@@ -101,6 +104,10 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private ByteBuffer dispatch(Entry entry, ByteReader in) {
         int kind = in.getByte();
+        if (kind == RequestCodec.LIMITS) {
+            state.store().readLimits(in);
+            kind = in.getByte();
+        }
         return switch (kind) {
             case RequestCodec.PUT_ONE -> put(entry, in, false);
             case RequestCodec.PUT_IF -> put(entry, in, true);
@@ -137,6 +144,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         }
         state.locks().checkWrite(table, key, Optional.empty());
         table.checkQuota(RowStore.bytes(key, value) - (row == null ? 0 : row.bytes()));
+        long growth = RowStore.heapBytes(key, value) - (row == null ? 0 : row.heapBytes());
+        state.store().checkRoom(growth, table.hasReserveFor(growth));
         state.store().put(table, versions, key, new RowStore.Draft(value, revision(entry), entry.sender()));
         return published(entry);
     }
@@ -481,18 +490,24 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     @Override
     protected Snapshot capture() {
-        return new StateSnapshot(state, epoch, null);
+        return new StateSnapshot(state, epoch, null, snapshotBudget());
     }
 
     @Override
     public Optional<Snapshot> partialSnapshot(Set<String> parts) {
         enter();
-        return Optional.of(new StateSnapshot(state, epoch, parts));
+        return Optional.of(new StateSnapshot(state, epoch, parts, snapshotBudget()));
+    }
+
+    /** If 'database.limit.bytes' allows more than the budget, the budget knows nothing about the room that is left. */
+    private MemoryBudget snapshotBudget() {
+        MemoryBudget budget = context().memory();
+        return state.store().limitBytes() > MemoryShare.STATE.of(budget.heapBytes()) ? MemoryBudget.NOMINAL : budget;
     }
 
     @Override
     protected DatabaseState read(InputStream in) throws IOException {
-        long heap = Runtime.getRuntime().maxMemory();
+        long heap = context().memory().heapBytes();
         return StateSnapshot.FORMAT.read(
                 in, content -> new StateReader(content, read -> registry.makeRoom(read, heap)).read());
     }
@@ -516,6 +531,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             armed = -1;
             overdue = -1;
         });
+        context().memory().reportState(state.store().heldBytes());
         if (registry.isVisible(this)) {
             serve();
         }

@@ -24,7 +24,7 @@ final class Limits {
     /** Maximum number of writes in the history; a power of two. */
     static final int HISTORY_COMMITS = 1 << 16;
 
-    /** Maximum size of the history, in bytes. */
+    /** Maximum size of the history, in bytes. The memory budget may allow less. */
     static final long HISTORY_BYTES = 64L << 20;
 
     /** Maximum number of rows that expire at one tick; the others wait for the next tick. The rows of a lease are never split. */

@@ -29,7 +29,7 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
         DatabaseStateMachine last = serving().orElse(null);
         if (last != null
                 && !last.state().isEmptied()
-                && last.state().store().heapBytes() + comingBytes > heapBytes / 4) {
+                && last.state().store().heldBytes() + comingBytes > heapBytes / 4) {
             last.forget();
         }
     }

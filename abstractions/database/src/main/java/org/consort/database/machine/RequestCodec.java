@@ -37,6 +37,8 @@ final class RequestCodec {
     static final int RENEW_LEASE = 16;
     static final int REVOKE_LEASE = 17;
     static final int OUTAGE = 18;
+    /** New memory limits, followed by another request. */
+    static final int LIMITS = 19;
 
     /** Kinds of steps. */
     static final int IF_REVISION = 1;
@@ -96,6 +98,15 @@ final class RequestCodec {
 
     static ByteBuffer drop(String table) {
         return table(new ByteWriter(80), DROP, table).buffer();
+    }
+
+    static ByteBuffer withLimits(long rowBytes, long historyBytes, ByteBuffer request) {
+        return new ByteWriter(17 + request.remaining())
+                .putByte(LIMITS)
+                .putLong(rowBytes)
+                .putLong(historyBytes)
+                .putRaw(request)
+                .buffer();
     }
 
     static ByteBuffer compact(long revision) {

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.database.DatabaseError;
 import org.consort.database.TableInfo;
+import org.consort.models.DeclinedException;
+import org.consort.spi.ByteReader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * nobody.
  */
 final class RowStore {
+
+    /** The smallest region of the G1 collector. */
+    private static final int REGION_BYTES = 1 << 20;
+
+    private static final int ARRAY_HEADER_BYTES = 16;
 
     private final TableDirectory directory = new TableDirectory();
     private final RowCache cache = new RowCache();
@@ -30,6 +38,7 @@ final class RowStore {
 
     private final Leases leases = new Leases();
     private volatile long revision;
+    private volatile long limitBytes = Long.MAX_VALUE;
     private long heapBytes;
     private long ticks;
     private @Nullable RowVersion first;
@@ -84,6 +93,56 @@ final class RowStore {
     /** The approximate memory that the rows take. Other threads may see an earlier number. */
     long heapBytes() {
         return heapBytes;
+    }
+
+    /**
+     * The memory that a row takes. An array never crosses the border of a G1 region, unless it has whole regions to itself. So 350 KiB take half
+     * a region, and 520 KiB a whole one. All members must count the same, whichever collector they use.
+     */
+    static long heapBytes(byte[] key, byte[] value) {
+        int array = value.length + ARRAY_HEADER_BYTES;
+        long taken = value.length;
+        if (array > REGION_BYTES) {
+            taken = (array + REGION_BYTES - 1L) / REGION_BYTES * REGION_BYTES;
+        } else if (array > REGION_BYTES / 16) {
+            taken = REGION_BYTES / (REGION_BYTES / array);
+        }
+        return key.length + taken + Limits.ROW_HEAP_BYTES;
+    }
+
+    /**
+     * The memory that other models and groups can't have. That includes deleted rows, if the history holds more of them than its own share. They
+     * don't count against this store's limit, because new writes push them out.
+     */
+    long heldBytes() {
+        return heapBytes + Math.max(0, history.replacedBytes() - history.limitBytes());
+    }
+
+    /** How much memory the rows may take. Any thread. */
+    long limitBytes() {
+        return limitBytes;
+    }
+
+    /** Takes over the limits for the rows and for the history, from an entry or a snapshot. */
+    void readLimits(ByteReader in) {
+        long rowBytes = in.getLong(0, Long.MAX_VALUE);
+        history.limit(in.getLong(0, Limits.HISTORY_BYTES));
+        limitBytes = rowBytes;
+    }
+
+    /**
+     * Checks that the rows may take this much more memory. A write that needs no more is always allowed.
+     *
+     * @throws DeclinedException if they may not
+     */
+    void checkRoom(long growthBytes, boolean isInReserve) {
+        if (growthBytes > 0 && heapBytes + growthBytes > limitBytes && !isInReserve) {
+            throw new DeclinedException(
+                    DatabaseError.QUOTA,
+                    "the rows of all tables use " + (heapBytes >> 20)
+                            + " MiB of memory, and the smallest member's memory budget, or 'database.limit.bytes', allows "
+                            + (limitBytes >> 20) + " MiB: delete rows, or give all members more memory");
+        }
     }
 
     /** The log's time, in ticks. */

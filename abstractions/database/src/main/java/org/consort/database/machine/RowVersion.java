@@ -98,7 +98,12 @@ final class RowVersion {
                         .array();
     }
 
-    /** Its size, as quotas and the history count it. */
+    /** Its size, as the memory limits count it. */
+    long heapBytes() {
+        return RowStore.heapBytes(versions.key, value);
+    }
+
+    /** Its size, as quotas count it. */
     long bytes() {
         return RowStore.bytes(versions.key, value);
     }

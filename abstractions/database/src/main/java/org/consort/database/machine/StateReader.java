@@ -52,6 +52,7 @@ final class StateReader {
         in.check(floor <= revision, "its oldest revision is greater than its current revision");
         RowStore store = new RowStore(revision, floor, natural(head));
         long epoch = natural(head);
+        store.readLimits(head);
         store.expiring().read(head);
         for (int left = head.getInt(0, Integer.MAX_VALUE); left > 0; left--) {
             store.history().skip(natural(head), natural(head));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.Receipt;
@@ -18,6 +19,7 @@ import org.consort.models.ByteStreamWriter;
 import org.consort.models.Names;
 import org.consort.models.SnapshotFormat;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateSnapshot implements Snapshot {
 
-    static final SnapshotFormat FORMAT = new SnapshotFormat(DatabaseFactory.NAME, 0x43444233);
+    static final SnapshotFormat FORMAT = new SnapshotFormat(DatabaseFactory.NAME, 0x43444234);
 
     private final WriteHistory history;
     private final WriteHistory.Pin pin;
@@ -37,17 +39,21 @@ final class StateSnapshot implements Snapshot {
     private final byte[] head;
     private final List<Table> tables;
     private final List<TableRows> rows;
+    private final MemoryBudget budget;
+    /** What it has reported to the budget; negative once it is closed. */
+    private final AtomicLong keptBytes = new AtomicLong();
 
     /** The rows of a table, which stay even if it is dropped while they are written. */
     private record TableRows(Collection<RowVersions> all, boolean isDropped) {}
 
     /** @param parts the tables and the rows ({@code TABLE/KEY}) to write, without any locks; null for the whole state */
-    StateSnapshot(DatabaseState state, long epoch, @Nullable Set<String> parts) {
+    StateSnapshot(DatabaseState state, long epoch, @Nullable Set<String> parts, MemoryBudget budget) {
+        this.budget = budget;
         RowStore store = state.store();
         this.history = store.history();
         this.revision = store.revision();
         // Only the group's thread raises the floor, and this is the group's thread.
-        this.pin = Objects.requireNonNull(history.pin(history.floor(), revision));
+        this.pin = Objects.requireNonNull(history.pin(history.floor(), revision, this::keep));
         this.tables = new ArrayList<>(store.directory().tables());
         tables.addAll(store.droppedAfter(pin.from()));
         if (parts != null) {
@@ -96,6 +102,13 @@ final class StateSnapshot implements Snapshot {
     @Override
     public void close() {
         history.unpin(pin);
+        budget.reportSnapshot(-Math.max(0, keptBytes.getAndSet(Long.MIN_VALUE)));
+    }
+
+    private void keep(long bytes) {
+        if (keptBytes.addAndGet(bytes) > 0) {
+            budget.reportSnapshot(bytes);
+        }
     }
 
     private void write(ByteStreamWriter out, RowVersions rowVersions, boolean isDropped, Map<MemberId, Integer> writers)
@@ -139,6 +152,7 @@ final class StateSnapshot implements Snapshot {
         out.putLong(pin.from());
         out.putLong(state.store().ticks());
         out.putLong(epoch);
+        out.putLong(state.store().limitBytes()).putLong(history.limitBytes());
         state.store().expiring().write(out);
         out.putList(
                 state.store().history().skipped().entrySet(),

@@ -40,6 +40,7 @@ final class Table {
     long quota;
     private long bytes;
     private long rows;
+    private long heapBytes;
 
     Table(String name, long created, long quota) {
         this.name = name;
@@ -55,6 +56,7 @@ final class Table {
         Table emptied = new Table(name, created, quota);
         emptied.bytes = bytes;
         emptied.rows = rows;
+        emptied.heapBytes = heapBytes;
         return emptied;
     }
 
@@ -124,6 +126,7 @@ final class Table {
     void count(@Nullable RowVersion before, @Nullable RowVersion after) {
         bytes += bytesOf(after) - bytesOf(before);
         rows += rowsOf(after) - rowsOf(before);
+        heapBytes += heapBytesOf(after) - heapBytesOf(before);
     }
 
     /**
@@ -142,7 +145,12 @@ final class Table {
 
     /** The approximate memory that its rows take. */
     long heapBytes() {
-        return bytes + rows * (Limits.ROW_HEAP_BYTES - TableInfo.ROW_OVERHEAD_BYTES);
+        return heapBytes;
+    }
+
+    /** Whether it may grow by this much even if the database is full. */
+    boolean hasReserveFor(long growthBytes) {
+        return isReserved && heapBytes + growthBytes <= Limits.RESERVED_BYTES;
     }
 
     TableInfo info() {
@@ -151,6 +159,10 @@ final class Table {
 
     private static int rowsOf(@Nullable RowVersion version) {
         return version == null || !version.isRow() ? 0 : 1;
+    }
+
+    static long heapBytesOf(@Nullable RowVersion version) {
+        return version == null || !version.isRow() ? 0 : version.heapBytes();
     }
 
     private static long bytesOf(@Nullable RowVersion version) {

@@ -54,6 +54,10 @@ final class TransactionExecutor {
     private record Staged(
             @Nullable RowVersions stored, @Nullable RowVersion row) {
 
+        long growthBytes() {
+            return Table.heapBytesOf(row) - Table.heapBytesOf(stored == null ? null : stored.row());
+        }
+
         long addedBytes() {
             RowVersion before = stored == null ? null : stored.row();
             return (row == null ? 0 : row.bytes()) - (before == null ? 0 : before.bytes());
@@ -87,6 +91,7 @@ final class TransactionExecutor {
             staged.keySet().forEach(rowKey -> checkTurn(rowKey, DatabaseError.CONFLICT));
         }
         checkQuotas();
+        checkRoom();
         checkLeases();
         staged.forEach(this::write);
         store.publish(at);
@@ -387,6 +392,20 @@ final class TransactionExecutor {
         }
         if (table != null) {
             table.checkQuota(more);
+        }
+    }
+
+    /** Only a transaction that writes to a single table can use that table's reserve. */
+    private void checkRoom() {
+        long growth = 0;
+        for (Staged write : staged.values()) {
+            growth += write.growthBytes();
+        }
+        if (growth > 0) {
+            Table table = staged.firstKey().table();
+            store.checkRoom(
+                    growth,
+                    table.hasReserveFor(growth) && table == staged.lastKey().table());
         }
     }
 

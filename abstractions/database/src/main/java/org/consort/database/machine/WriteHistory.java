@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteHistory {
 
     /** Keeps the revisions {@code from} to {@code revision}, both included, readable at this member for as long as it exists. */
-    record Pin(long from, long revision, Object identity) {
+    record Pin(long from, long revision, Object identity, LongConsumer kept) {
 
         /** Whether it shows a version that was written at one revision and overwritten at another. */
         boolean shows(long written, long overwritten) {
@@ -40,7 +41,9 @@ final class WriteHistory {
 
     private final AtomicReferenceArray<@Nullable RowVersion> ring = new AtomicReferenceArray<>(Limits.HISTORY_COMMITS);
     /** The size of each slot's writes. They are old when they are dropped, so counting them again would load all of them from memory. */
-    private final long[] commitBytes = new long[Limits.HISTORY_COMMITS];
+    private final int[] commitBytes = new int[Limits.HISTORY_COMMITS];
+    /** The size of the rows that each slot's writes have overwritten or deleted. */
+    private final int[] commitReplacedBytes = new int[Limits.HISTORY_COMMITS];
 
     private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
     /**
@@ -57,7 +60,9 @@ final class WriteHistory {
     private volatile long floor;
     private volatile long lastCompacted;
     private volatile long lastDropped;
+    private volatile long limitBytes = Limits.HISTORY_BYTES;
     private long bytes;
+    private long replacedBytes;
 
     WriteHistory(long floor) {
         this.floor = floor;
@@ -115,11 +120,41 @@ final class WriteHistory {
         long at = next;
         ring.set((int) at & MASK, commit);
         next = at + 1;
-        long more = bytesOf(commit);
-        commitBytes[(int) at & MASK] = more;
-        bytes += more;
+        count(commit, (int) at & MASK);
+        trim();
+    }
+
+    private void count(RowVersion commit, int slot) {
+        long written = 0;
+        long replaced = 0;
+        for (RowVersion version = commit; version != null; version = version.sibling) {
+            written += version.heapBytes();
+            replaced += Table.heapBytesOf(version.previous);
+        }
+        commitBytes[slot] = (int) Math.min(Integer.MAX_VALUE, written);
+        commitReplacedBytes[slot] = (int) Math.min(Integer.MAX_VALUE, replaced);
+        bytes += commitBytes[slot];
+        replacedBytes += commitReplacedBytes[slot];
+    }
+
+    /** The memory of the overwritten and deleted rows that it keeps. Group's thread. */
+    long replacedBytes() {
+        return replacedBytes;
+    }
+
+    long limitBytes() {
+        return limitBytes;
+    }
+
+    /** Changes how much memory the writes may take. Group's thread. */
+    void limit(long mostBytes) {
+        limitBytes = mostBytes;
+        trim();
+    }
+
+    private void trim() {
         // Without the first one, so that a huge write does not evict itself before the watches have read it.
-        while (bytes - commitBytes[(int) first & MASK] > Limits.HISTORY_BYTES) {
+        while (bytes - commitBytes[(int) first & MASK] > limitBytes) {
             dropFirst();
         }
         forgetRetained(FORGOTTEN_AT_ONCE);
@@ -162,13 +197,17 @@ final class WriteHistory {
      */
     @Nullable
     Pin pin(long revision) {
-        return pin(revision, revision);
+        return pin(revision, revision, more -> {});
     }
 
-    /** The same for a range of revisions. */
+    /**
+     * The same for a range of revisions.
+     *
+     * @param kept gets the size of each version that would have been dropped without the pin, on the group's thread
+     */
     @Nullable
-    Pin pin(long from, long revision) {
-        Pin pin = new Pin(from, revision, new Object());
+    Pin pin(long from, long revision, LongConsumer kept) {
+        Pin pin = new Pin(from, revision, new Object(), kept);
         pins.add(pin);
         // The group's thread raises the floor first and then looks for pins, so one of the two threads sees what the
         // other did.
@@ -227,6 +266,7 @@ final class WriteHistory {
         long at = first;
         first = at + 1;
         bytes -= commitBytes[(int) at & MASK];
+        replacedBytes -= commitReplacedBytes[(int) at & MASK];
         int rows = 0;
         RowVersion version = commit;
         while (version != null) {
@@ -243,6 +283,12 @@ final class WriteHistory {
         if (pins.isEmpty()) {
             forget(version);
         } else {
+            RowVersion before = version.previous;
+            for (Pin pin : pins) {
+                if (before != null && pin.shows(before.revision, version.revision)) {
+                    pin.kept().accept(before.heapBytes());
+                }
+            }
             prune(version);
             retained.remove(version.versions);
             retained.put(version.versions, version);
@@ -301,13 +347,5 @@ final class WriteHistory {
             version.versions.head = null;
             version.versions.table.remove(version.versions);
         }
-    }
-
-    private static long bytesOf(@Nullable RowVersion commit) {
-        long sum = 0;
-        for (RowVersion version = commit; version != null; version = version.sibling) {
-            sum += version.bytes();
-        }
-        return sum;
     }
 }

@@ -134,7 +134,7 @@ class TablesTest {
     void rows_that_a_node_has_no_memory_for_are_refused_and_others_can_be_changed_and_deleted() {
         byte[] value = new byte[Transaction.MAX_VALUE_BYTES];
         cluster.settled(a.create("u"));
-        int rows = (int) (Cluster.HEAP_BYTES / (value.length + Limits.ROW_HEAP_BYTES + Long.BYTES));
+        int rows = (int) (Cluster.HEAP_BYTES / ((2 << 20) + Limits.ROW_HEAP_BYTES + Long.BYTES));
         for (long i = 0; i < rows; i++) {
             cluster.settled(a.put(i % 2 == 0 ? "t" : "u", Key.of(i), value));
         }

@@ -157,8 +157,9 @@ final class FeatureState {
             throw new DeclinedException(
                     FeatureError.LIMIT,
                     "the group's bundles would take " + bytes
-                            + " bytes of each member's heap, and features.limit.bytes is " + limitBytes
-                            + ": remove a feature, or raise the limit and the heap of every node");
+                            + " bytes of each member's heap, and the memory budget, or features.limit.bytes, allows "
+                            + limitBytes
+                            + ": remove a feature, or give all members more memory");
         }
         if (proposed.features().size() > FeatureSet.MAX_FEATURES) {
             throw new DeclinedException(

@@ -34,8 +34,9 @@ public final class FeaturesFactory implements ModelFactory {
     @Override
     public Model create(Settings settings, Group group) {
         Settings known = settings.allow(List.of(LIMIT, UNPROTECTED));
-        long quarter = Math.min(Runtime.getRuntime().maxMemory() / 4, Jars.MAX_BYTES);
         return new FeaturesModel(new LocalRegistry(
-                group, known.number(LIMIT, quarter, 0, Jars.MAX_BYTES), known.flag(UNPROTECTED, false)));
+                group,
+                known.number(LIMIT, LocalRegistry.FROM_BUDGET, 0, Jars.MAX_BYTES),
+                known.flag(UNPROTECTED, false)));
     }
 }

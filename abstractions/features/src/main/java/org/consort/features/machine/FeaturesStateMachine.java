@@ -48,6 +48,7 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
     protected void begin(Optional<FeatureState> restored) {
         restored.ifPresent(read -> state = read);
         summary = state.summary();
+        context().memory().reportState(state.jars().heapBytes());
         registry.serve(this);
     }
 
@@ -103,6 +104,7 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
     private void advance(long index) {
         state.advance(index, submitter::ended);
         summary = state.summary();
+        context().memory().reportState(state.jars().heapBytes());
         summary.current().ifPresent(submitter::advanced);
         act();
     }

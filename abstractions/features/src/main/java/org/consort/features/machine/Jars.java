@@ -40,6 +40,11 @@ final class Jars implements FeatureTask.JarSource {
         this.chunks = chunks;
     }
 
+    /** The memory that they take, in whole chunks. */
+    long heapBytes() {
+        return chunks.values().stream().mapToLong(List::size).sum() * CHUNK_BYTES;
+    }
+
     /** The chunks that these features still need, in the order in which they must arrive. */
     Stream<Chunk> missing(FeatureSet features) {
         // A proposal can list one large jar 65,536 times, which must not stall the group's thread.

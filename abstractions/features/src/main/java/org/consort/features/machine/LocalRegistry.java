@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** What a node keeps across the incarnations of its member: its settings and its runtime. Thread-safe. */
 final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCounters> {
 
+    /** In place of a configured limit. */
+    static final long FROM_BUDGET = -1;
+
     private final Group group;
     private final long limitBytes;
     private final boolean allowsUnprotected;
@@ -32,7 +35,12 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
 
     /** How large the jars of the group may become through a change that this node submits. */
     long limitBytes() {
-        return limitBytes;
+        return limitBytes != FROM_BUDGET
+                ? limitBytes
+                : serving()
+                        .map(machine -> Math.min(
+                                Jars.MAX_BYTES, machine.context().memory().stateLimitBytes()))
+                        .orElse(0L);
     }
 
     Optional<FeatureRuntime> runtime() {

@@ -34,6 +34,9 @@ import org.consort.spi.model.Model;
  */
 final class MemoryApi implements Memory, MemoryBackend {
 
+    /** In place of a configured limit. */
+    static final long FROM_BUDGET = -1;
+
     private static final MemoryState NOTHING_YET = new MemoryState();
 
     private final Group group;
@@ -52,8 +55,13 @@ final class MemoryApi implements Memory, MemoryBackend {
             throw new IllegalArgumentException(
                     "invalid region size of " + sizeBytes + " bytes: use 1 to " + RegionInfo.MAX_SIZE_BYTES);
         }
+        long limit = limitBytes != FROM_BUDGET
+                ? limitBytes
+                : registry.serving()
+                        .map(machine -> machine.context().memory().stateLimitBytes())
+                        .orElse(0L);
         return ValueFuture.of(
-                submit(RequestCodec.create(Names.check("name", region), sizeBytes, limitBytes), ResponseCodec::number));
+                submit(RequestCodec.create(Names.check("name", region), sizeBytes, limit), ResponseCodec::number));
     }
 
     @Override

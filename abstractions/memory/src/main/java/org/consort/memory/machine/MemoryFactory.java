@@ -41,7 +41,6 @@ public final class MemoryFactory implements ModelFactory {
     @Override
     public Model create(Settings settings, Group group) {
         Settings known = settings.allow(List.of(LIMIT));
-        long half = Math.min(Runtime.getRuntime().maxMemory() / 2, Limits.ALL_BYTES);
-        return new MemoryModel(group, known.number(LIMIT, half, 0, Limits.ALL_BYTES));
+        return new MemoryModel(group, known.number(LIMIT, MemoryApi.FROM_BUDGET, 0, Limits.ALL_BYTES));
     }
 }

@@ -58,6 +58,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
             return dispatch(in.getByte(), entry, in);
         } finally {
             state.at(entry.epoch(), entry.index());
+            context().memory().reportState(state.regions().sizeBytes());
         }
     }
 
@@ -112,7 +113,9 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
             throw new DeclinedException(
                     MemoryError.QUOTA,
                     "cannot create region '" + name + "' of " + size + " bytes: the existing regions use "
-                            + regions.sizeBytes() + " bytes, and the setting memory.limit.bytes allows " + limit);
+                            + regions.sizeBytes()
+                            + " bytes, and the smallest member's memory budget, or memory.limit.bytes, allows "
+                            + limit);
         }
         if (regions.all().size() >= Limits.REGIONS) {
             throw new DeclinedException(
@@ -252,12 +255,12 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     @Override
     protected Snapshot capture() {
-        return new StateSnapshot(state);
+        return new StateSnapshot(state, context().memory().heapBytes());
     }
 
     @Override
     protected MemoryState read(InputStream in) throws IOException {
-        long heap = Runtime.getRuntime().maxMemory();
+        long heap = context().memory().heapBytes();
         return StateSnapshot.FORMAT.read(
                 in, content -> new StateReader(content, read -> registry.makeRoom(read, heap)).read());
     }
@@ -280,6 +283,7 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
             state = saved;
             before.regions().close();
         });
+        context().memory().reportState(state.regions().sizeBytes());
         if (registry.isVisible(this)) {
             serve();
         }

@@ -25,10 +25,10 @@ final class StateSnapshot implements Snapshot {
     private final byte[] head;
     private final FrozenChunks chunks;
 
-    StateSnapshot(MemoryState state) {
+    StateSnapshot(MemoryState state, long heapBytes) {
         Regions regions = state.regions();
         // Half of the memory that the regions leave free, for all snapshots together.
-        long limitBytes = (Runtime.getRuntime().maxMemory() + regions.allocatedBytes()) / 2;
+        long limitBytes = (heapBytes + regions.allocatedBytes()) / 2;
         this.source = state;
         this.head = head(state);
         this.chunks = FrozenChunks.of(

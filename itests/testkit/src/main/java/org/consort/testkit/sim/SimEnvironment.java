@@ -12,6 +12,7 @@ import org.consort.host.runtime.CrashReporter;
 import org.consort.host.runtime.DataDirectory;
 import org.consort.host.runtime.Disk;
 import org.consort.host.runtime.Environment;
+import org.consort.spi.MemoryShare;
 
 /** The environment of a simulated process: simulated threads, virtual time, seeded randomness. */
 final class SimEnvironment implements Environment {
@@ -55,6 +56,11 @@ final class SimEnvironment implements Environment {
     @Override
     public void await(CompletableFuture<?> future, long limitNanos) {
         // Nothing can block within an event; the simulation lets virtual time pass instead.
+    }
+
+    @Override
+    public long heapBytes() {
+        return MemoryShare.NOMINAL_HEAP_BYTES;
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class OfflineModel {
                     }
                 }));
         // No entry is this member's, and nobody listens, so the queue and the callbacks stay unused.
-        Callbacks callbacks = new Callbacks(saved.group(), inert(Environment.TaskExecutor.class, Map.of()), 1);
+        Callbacks callbacks = new Callbacks(saved.group(), inert(Environment.TaskExecutor.class, Map.of()), () -> 1);
         LogApplier applier = new LogApplier(
                 new MemberId("offline", 1),
                 new SubmissionQueue(1, 1, "offline", () -> {}, callbacks.waitCheck()),

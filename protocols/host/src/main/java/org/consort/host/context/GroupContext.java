@@ -29,6 +29,7 @@ import org.consort.spi.transport.ChannelRequest;
  * @param counters across incarnations
  * @param properties the node's description of itself
  * @param security what protects the group's links
+ * @param memory the group's part of the node's memory budget
  */
 public record GroupContext(
         GroupStatus status,
@@ -42,7 +43,8 @@ public record GroupContext(
         Disk disk,
         GroupCounters counters,
         Map<String, String> properties,
-        GroupSecurity security) {
+        GroupSecurity security,
+        NodeMemory.GroupMemory memory) {
 
     private static final int FRAME_LIMIT_BYTES = 1 << 20;
 
@@ -69,6 +71,7 @@ public record GroupContext(
     public void describe(Map<String, String> into) {
         status.describe(into);
         counters.describe(into);
+        memory.describe(into);
         into.put("suspicion.timeout.ms", String.valueOf(settings.timing().suspicionNanos() / 1_000_000));
         into.put("callbacks.queued", String.valueOf(executors.callbacks().queued()));
         into.put("callbacks.bytes", String.valueOf(executors.callbacks().queuedBytes()));

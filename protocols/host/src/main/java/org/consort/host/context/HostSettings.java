@@ -13,6 +13,7 @@ import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.security.SecuritySettings;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.Settings;
 
 /**
@@ -104,17 +105,31 @@ public record HostSettings(
             long callbackStallNanos,
             long replaceNanos) {}
 
+    /** A limit that follows a share of the memory budget, within a range. A setting narrows the range to one value. */
+    public record Limit(MemoryShare share, long leastBytes, long mostBytes) {
+
+        /** The limit at this moment. */
+        public long bytes(NodeMemory.GroupMemory memory) {
+            return Math.max(leastBytes, Math.min(mostBytes, share.of(memory.bytes())));
+        }
+
+        private Limit unlessSet(Settings settings, String name, long largestBytes) {
+            long set = settings.number(name, -1, leastBytes, largestBytes);
+            return set < 0 ? this : new Limit(share, set, set);
+        }
+    }
+
     /** Sizes, in bytes, and the number of worker threads. */
     public record Bounds(
-            long submissionBytes,
+            Limit submissions,
             long messageBytes,
-            long callbackBytes,
+            Limit callbacks,
             long transferTailBytes,
-            long transferWindowBytes,
+            Limit transferWindow,
             long throttleMinBytes,
-            long recentLogBytes,
+            Limit recentLog,
             int workers,
-            long storageLogBytes,
+            Limit storageLog,
             long storageSegmentBytes) {}
 
     /**
@@ -257,17 +272,19 @@ public record HostSettings(
     }
 
     private static Bounds bounds(Settings settings) {
-        long recentLogBytes = Math.min(256 * MIB, Runtime.getRuntime().maxMemory() / 16);
         return new Bounds(
-                settings.number("inbox.limit.bytes", 8 * MIB, MIB, 1024 * MIB),
+                new Limit(MemoryShare.OUTGOING, MIB, 8 * MIB).unlessSet(settings, "inbox.limit.bytes", 1024 * MIB),
                 settings.number("message.limit.bytes", 64 * MIB, KIB, 256 * MIB),
-                settings.number("callback.limit.bytes", 16 * MIB, 64 * KIB, 1024 * MIB),
+                new Limit(MemoryShare.CALLBACKS, 64 * KIB, 16 * MIB)
+                        .unlessSet(settings, "callback.limit.bytes", 1024 * MIB),
                 settings.number("transfer.tail.limit.bytes", 4096 * MIB, MIB, 1024 * 1024 * MIB),
-                settings.number("transfer.window.bytes", 16 * MIB, LEAST_WINDOW_BYTES, MOST_WINDOW_BYTES),
+                new Limit(MemoryShare.TRANSFER_WINDOW, LEAST_WINDOW_BYTES, 16 * MIB)
+                        .unlessSet(settings, "transfer.window.bytes", MOST_WINDOW_BYTES),
                 settings.number("transfer.throttle.min.bytes", 256 * KIB, 16 * KIB, 1024 * 1024 * MIB),
-                settings.number("recent.log.limit.bytes", recentLogBytes, 0, 65_536 * MIB),
+                new Limit(MemoryShare.RECENT_LOG, 0, 256 * MIB)
+                        .unlessSet(settings, "recent.log.limit.bytes", 65_536 * MIB),
                 (int) settings.number("workers", 4, 1, 256),
-                settings.number("storage.log.bytes", 64 * MIB, 4 * KIB, 65_536 * MIB),
+                new Limit(MemoryShare.LOG, 4 * KIB, 64 * MIB).unlessSet(settings, "storage.log.bytes", 65_536 * MIB),
                 settings.number("storage.segment.bytes", 16 * MIB, 4 * KIB, 1024 * MIB));
     }
 

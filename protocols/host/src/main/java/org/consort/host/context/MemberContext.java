@@ -262,6 +262,10 @@ public final class MemberContext {
         return group.executors();
     }
 
+    public NodeMemory.GroupMemory memory() {
+        return group.memory();
+    }
+
     public Disk disk() {
         return group.disk();
     }

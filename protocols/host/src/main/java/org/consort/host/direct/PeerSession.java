@@ -27,6 +27,7 @@ import org.consort.host.context.MemberContext;
 import org.consort.host.direct.RecordReader.Received;
 import org.consort.host.submission.SlabPool;
 import org.consort.spi.MalformedException;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -154,7 +155,7 @@ final class PeerSession implements ReceivedMessage.Answers {
     private Outcome.@Nullable NotExecuted<?> refusal(RecordType type, ByteBuffer payload) {
         if (closed != null) {
             return closed;
-        } else if (payload.remaining() > limitBytes) {
+        } else if (payload.remaining() > largestBytes()) {
             return new Outcome.NotExecuted<>(Reason.TOO_LARGE, tooLarge("message", payload.remaining()));
         } else if (lastId - processedThere >= RecordType.WINDOW_BYTES) {
             return new Outcome.NotExecuted<>(
@@ -169,8 +170,17 @@ final class PeerSession implements ReceivedMessage.Answers {
         return null;
     }
 
+    private long largestBytes() {
+        return Math.min(limitBytes, context.memory().messageBytes());
+    }
+
     private String tooLarge(String what, int bytes) {
         String self = context.self().name();
+        long affordable = context.memory().messageBytes();
+        if (bytes > affordable && bytes <= limitBytes) {
+            return "the " + what + " has " + bytes + " bytes, but the memory budget of the smallest member allows "
+                    + affordable + ": split it, or give the members larger heaps";
+        }
         return "the " + what + " has " + bytes + " bytes, but "
                 + (bytes > limitBytes
                         ? "message.limit.bytes is " + limitBytes + " on " + self + ": split it, or raise that setting"
@@ -199,7 +209,7 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     @Override
     public void reply(long id, ByteBuffer payload) {
-        if (payload.remaining() <= limitBytes && append(RecordType.REPLY, id, payload.slice())) {
+        if (payload.remaining() <= largestBytes() && append(RecordType.REPLY, id, payload.slice())) {
             shared.wake().run();
         } else {
             fail(RecordType.FAILED, id, tooLarge("reply", payload.remaining()));
@@ -235,11 +245,14 @@ final class PeerSession implements ReceivedMessage.Answers {
     /** Whether a payload is worth its memory. Nothing else limits the replies that wait for a slow callback thread. */
     private boolean keeps(Received header) {
         if (header.type() == RecordType.REPLY) {
-            return header.length() <= limitBytes
+            return header.length() <= largestBytes()
                     && requests.containsKey(header.id())
-                    && queuedReplyBytes.get() < QUEUED_REPLY_BYTES;
+                    && queuedReplyBytes.get()
+                            < Math.min(
+                                    QUEUED_REPLY_BYTES,
+                                    MemoryShare.INCOMING.of(context.memory().bytes()));
         }
-        return header.length() <= (header.type().isAnswer() ? 4 * DETAIL_LIMIT : limitBytes);
+        return header.length() <= (header.type().isAnswer() ? 4 * DETAIL_LIMIT : largestBytes());
     }
 
     private void received(Received record) {

@@ -58,6 +58,9 @@ public interface EpochListener {
     /** See {@link ProtocolContext#responseTimeoutNanos}. */
     long responseTimeoutNanos(MemberId peer);
 
+    /** See {@link ProtocolContext#logBudgetBytes}. */
+    long logBudgetBytes();
+
     /**
      * The log on disk for a machine that starts, if it stores records.
      *

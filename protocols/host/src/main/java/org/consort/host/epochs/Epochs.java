@@ -130,6 +130,11 @@ public final class Epochs {
         }
 
         @Override
+        public long logBudgetBytes() {
+            return listener.logBudgetBytes();
+        }
+
+        @Override
         public long responseTimeoutNanos(MemberId peer) {
             return listener.responseTimeoutNanos(peer);
         }

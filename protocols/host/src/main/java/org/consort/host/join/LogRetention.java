@@ -76,12 +76,16 @@ public final class LogRetention implements MembershipListener {
         this.context = context;
         this.state = state;
         this.peers = peers;
-        long limitBytes = context.settings().bounds().recentLogBytes();
-        this.log = new RecentLog(limitBytes);
-        this.bursts = new BurstDetector(limitBytes, context.settings().timing().suspicionNanos(), context.now());
+        this.log = new RecentLog(this::limitBytes);
+        this.bursts =
+                new BurstDetector(limitBytes(), context.settings().timing().suspicionNanos(), context.now());
     }
 
     // ---- what is kept
+
+    private long limitBytes() {
+        return context.settings().bounds().recentLog().bytes(context.memory());
+    }
 
     /** An atomic block was applied here. */
     public void delivered(Block block) {
@@ -182,9 +186,7 @@ public final class LogRetention implements MembershipListener {
 
     /** After a restart, a node knows less to be committed than it had applied and reported before. */
     private long marginBytes() {
-        return state.isDurable()
-                ? Math.min(MARGIN_BYTES, context.settings().bounds().recentLogBytes() / 4)
-                : 0;
+        return state.isDurable() ? Math.min(MARGIN_BYTES, limitBytes() / 4) : 0;
     }
 
     private boolean isGivenUp(String name, Replica replica, long nowNanos) {

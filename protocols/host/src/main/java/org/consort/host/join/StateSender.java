@@ -24,6 +24,7 @@ import org.consort.host.transfer.Spool;
 import org.consort.host.wire.FrameKind;
 import org.consort.host.wire.LogPosition;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,7 @@ final class StateSender {
     private final FrameSender sender;
     private final Consumer<String> wroteState;
     private final JoinThrottle throttle;
+    private final long windowBytes;
 
     /** The position after which the stream begins; none if it begins with a snapshot. */
     private LogPosition after = LogPosition.NONE;
@@ -92,18 +94,19 @@ final class StateSender {
         this.heardNanos = nowNanos;
         HostSettings.Bounds bounds = context.settings().bounds();
         this.throttle = new JoinThrottle(bounds.throttleMinBytes(), nowNanos);
+        this.windowBytes = bounds.transferWindow().bytes(context.memory());
+        long tailBytes = Math.min(
+                TAIL_MEMORY_BYTES, MemoryShare.TRANSFER_TAIL.of(context.memory().bytes()));
         LogTail tail = new LogTail(
                 context::execute,
                 new LogTail.Overflow(
                         context.executors().records(),
                         () -> new Spool(context.environment().dataDirectory(), 0)),
-                new LogTail.Limits(
-                        bounds.transferTailBytes(), Math.min(TAIL_MEMORY_BYTES, bounds.transferTailBytes())));
-        this.stream = new ChunkSender(context::execute, context::now, this::chunk, limits(context, restarts), tail);
+                new LogTail.Limits(bounds.transferTailBytes(), Math.min(tailBytes, bounds.transferTailBytes())));
+        this.stream = new ChunkSender(context::execute, context::now, this::chunk, limits(restarts), tail);
     }
 
-    private static ChunkSender.Limits limits(MemberContext context, int restarts) {
-        long windowBytes = context.settings().bounds().transferWindowBytes();
+    private ChunkSender.Limits limits(int restarts) {
         // A joiner is least behind right after a snapshot. So a new snapshot is tried a few times before the joiner is
         // allowed to be further behind.
         long behindBytes = BEHIND_BYTES << restarts / 4;
@@ -125,10 +128,8 @@ final class StateSender {
 
     private void announce() {
         announced = true;
-        ByteWriter body = new ByteWriter()
-                .putLong(transfer)
-                .putLong(context.settings().bounds().transferWindowBytes())
-                .putFlag(after.exists());
+        ByteWriter body =
+                new ByteWriter().putLong(transfer).putLong(windowBytes).putFlag(after.exists());
         sender.send(joiner.id(), FrameKind.BEGIN, body, context.now());
     }
 

@@ -176,7 +176,7 @@ public final class GroupSnapshot {
      */
     public static void failOutOfMemory(MemberContext context) {
         String why = "the group's state needs more memory than this JVM's maximum heap ("
-                + (Runtime.getRuntime().maxMemory() >> 20)
+                + (context.environment().heapBytes() >> 20)
                 + " MiB): raise -Xmx to what the other members have, and start the node again";
         LOG.error("CONSORT-H110 group={} member={} {}", context.name(), context.self(), why);
         context.execute(() -> context.finish(End.FAILED, why));

@@ -88,6 +88,7 @@ import org.consort.host.wire.MemberReport;
 import org.consort.host.wire.ViewCodec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
@@ -199,7 +200,7 @@ public final class LocalMember {
         // The member itself, and its links.
         context = new MemberContext(host, host.status().self(), path, upcalls);
         submissions = new SubmissionQueue(
-                bounds.submissionBytes(),
+                bounds.submissions().bytes(host.memory()),
                 bounds.messageBytes(),
                 "this node is not in the group yet",
                 context.executor()::wake,
@@ -287,6 +288,7 @@ public final class LocalMember {
         dutyCycle = new DutyCycle(context, new Cycle(), tickNanos);
 
         submissions.timed(context::now, host.counters().latencies()::add);
+        submissions.budget(host.memory()::messageBytes, host.memory()::outgoingBytes);
         subscribe();
         routeJoinFrames();
         routeMemberFrames();
@@ -646,7 +648,7 @@ public final class LocalMember {
                 crashReports.renew(now);
                 detector.tick(now);
                 sponsor.tick(now);
-                backpressure.limitWrites(sponsor.writeLimit(now), now);
+                backpressure.limitWrites(sponsor.writeLimit(now), storage.isLogTooLong(), now);
                 trimRecentLog(now);
                 merge.tick(now);
                 votes.tick();
@@ -787,6 +789,11 @@ public final class LocalMember {
         @Override
         public boolean leavesOut(Collection<MemberId> members) {
             return crashReports.leavesOut(members);
+        }
+
+        @Override
+        public long logBudgetBytes() {
+            return MemoryShare.LOG.of(context.memory().bytes());
         }
 
         @Override

@@ -52,6 +52,7 @@ final class MemberStatistics implements MembershipListener {
     private final Map<MemberId, String> gone = new LinkedHashMap<>();
     private volatile Map<String, String> shown = Map.of();
     private volatile boolean hasLastCopy;
+    private MemberReport.Capacity reported;
     private long windowBytes;
     private long nextStatisticsNanos;
 
@@ -82,14 +83,17 @@ final class MemberStatistics implements MembershipListener {
         this.silence = silence;
         this.response = response;
         this.epochs = epochs;
+        this.reported = context.memory().own();
     }
 
-    /** Called at every tick. Publishes the statistics once a second, and when the response timeout has risen. */
+    /** Called at every tick. Publishes the statistics once a second, and when the response timeout has risen or the node's free memory has changed. */
     void tick(long now) {
         context.status().leader(epochs.protocol().flatMap(protocol -> protocol.leader(state.view())));
         Environment environment = context.environment();
         boolean raised = response.tick(now, environment.collectionNanos(), environment.processorNanos());
-        if (raised || now >= nextStatisticsNanos) {
+        MemberReport.Capacity capacity = context.memory().own();
+        if (raised || capacity.isFarFrom(reported) || now >= nextStatisticsNanos) {
+            reported = capacity;
             nextStatisticsNanos = now + STATISTICS_NANOS;
             context.counters().set(Count.PAUSES_OWN, silence.ownPauses());
             epochs.protocol().ifPresent(p -> {
@@ -130,13 +134,17 @@ final class MemberStatistics implements MembershipListener {
                 context.executors().callbacks().queuedBytes(),
                 pauses.count(),
                 pauses.lastMicros(),
-                response.ownNanos());
+                response.ownNanos(),
+                context.memory().own());
     }
 
     /** Another member has sent its report. */
     void heard(Peer from, MemberReport report, long nowNanos) {
         long roundTrip = report.echo() == 0 ? 0 : Math.max(0, nowNanos - report.echo());
         response.reported(from, report.responseNanos(), roundTrip);
+        if (from.member) {
+            context.memory().reported(from.id.name(), report.capacity());
+        }
         heard.put(from.id, new Heard(report, nowNanos, state.lastIndex() - report.index(), roundTrip));
     }
 
@@ -162,12 +170,18 @@ final class MemberStatistics implements MembershipListener {
     }
 
     @Override
+    public void joined(View view, Arrival how) {
+        context.memory().follow(view, state.voters().ids());
+    }
+
+    @Override
     public void viewInstalled(View view, View before, List<String> lost) {
         publish();
     }
 
     /** Publishes what is known now. Also called when a view is installed, so that a listener can find out why a member has left. */
     private void publish() {
+        context.memory().follow(state.view(), state.voters().ids());
         heard.keySet().removeIf(id -> !state.view().contains(id));
         for (Peer peer : peers.all()) {
             if (peer.left && !peer.member) {

@@ -16,6 +16,7 @@ import org.consort.host.ordering.LinearizableReads;
 import org.consort.host.ordering.VoteAnswers;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
@@ -30,6 +31,7 @@ public final class ModelContext implements StateMachineContext {
     private final LinearizableReads reads;
     private final VoteAnswers votes;
     private final MemberModels models;
+    private final MemoryBudget memory;
     private final int slot;
     private final int target;
     private volatile Optional<Outcome.NotExecuted<?>> refusal = Optional.empty();
@@ -51,6 +53,7 @@ public final class ModelContext implements StateMachineContext {
         this.reads = reads;
         this.votes = votes;
         this.models = models;
+        this.memory = context.memory().model(slot);
         this.slot = slot;
         this.target = target;
     }
@@ -155,6 +158,11 @@ public final class ModelContext implements StateMachineContext {
     @Override
     public long appliedIndex() {
         return models.appliedIndex();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * until this member has caught up. Their submission queues then fill up and answer BUSY, while heartbeats, views and the protocol continue.
  * A callback that makes no progress for too long must not block the others: this member then leaves and says why.
  *
- * <p>It also passes on a sponsor's {@link JoinThrottle}, which slows the members down but does not stop them. Group's thread.
+ * <p>It also passes on a sponsor's {@link JoinThrottle}, which slows the members down but does not stop them. Snapshots that
+ * run out of memory use the same limit. Group's thread.
  */
 public final class Backpressure {
 
@@ -36,11 +37,11 @@ public final class Backpressure {
     private final DivergenceLog divergence;
     private final SubmissionPacer pacer;
     private final Callbacks callbacks;
-    private final long limitBytes;
     private final long stallNanos;
     private final long noticeNanos;
     private boolean lagging;
     private boolean limitsWrites;
+    private boolean limitsForSnapshot;
     private String warning = "";
     private long lastDone;
     private long progressNanos;
@@ -59,7 +60,6 @@ public final class Backpressure {
         this.submissions = submissions;
         this.divergence = divergence;
         this.callbacks = context.executors().callbacks();
-        this.limitBytes = context.settings().bounds().callbackBytes();
         this.stallNanos = context.settings().timing().callbackStallNanos();
         this.noticeNanos = context.settings().timing().suspicionNanos();
     }
@@ -82,8 +82,16 @@ public final class Backpressure {
         from.slowUntilNanos = slow ? nowNanos + noticeNanos : Long.MIN_VALUE;
     }
 
-    /** Tells all members how many bytes per second each may write, for the sake of this member's joiners. Called at every tick. */
-    public void limitWrites(long bytesPerSecond, long nowNanos) {
+    /**
+     * Tells all members how many bytes per second each may write, for the sake of this member's joiners and snapshots. Called at every tick.
+     *
+     * @param isLogTooLong whether a restart could not hold much more of the log on disk
+     */
+    public void limitWrites(long forJoiners, boolean isLogTooLong, long nowNanos) {
+        limitsForSnapshot = isLogTooLong || context.memory().areSnapshotsFull();
+        long bytesPerSecond = limitsForSnapshot
+                ? Math.min(forJoiners, context.settings().bounds().throttleMinBytes())
+                : forJoiners;
         boolean limits = bytesPerSecond != JoinThrottle.UNLIMITED;
         if (limits || limitsWrites) {
             pacer.limit(context.self(), bytesPerSecond, nowNanos);
@@ -92,17 +100,18 @@ public final class Backpressure {
         if (limits && !limitsWrites) {
             context.counters().add(Count.TRANSFER_THROTTLES);
             LOG.info(
-                    "group={} each member's writes are limited to {} KiB/s until a joiner has caught up; see transfer.throttle.min.bytes",
+                    "group={} each member's writes are limited to {} KiB/s until {}; see transfer.throttle.min.bytes",
                     context.name(),
-                    bytesPerSecond >> 10);
+                    bytesPerSecond >> 10,
+                    limitsForSnapshot ? "a snapshot is written" : "a joiner has caught up");
         } else if (limitsWrites && !limits) {
-            LOG.info("group={} writes are no longer limited for a joiner", context.name());
+            LOG.info("group={} writes are no longer limited", context.name());
         }
         limitsWrites = limits;
 
         String found = pacer.limitedBy(nowNanos)
                 .map(sponsor -> "writes are slowed down until a node that joins through " + sponsor.name()
-                        + " has caught up; see transfer.throttle.min.bytes")
+                        + " has caught up, or that member has written a snapshot; see transfer.throttle.min.bytes")
                 .orElse("");
         if (!found.equals(warning)) {
             warning = found;
@@ -126,13 +135,20 @@ public final class Backpressure {
 
     /** After every burst. */
     public void check(long nowNanos) {
-        if (lagging ? caughtUp() : callbacks.lag() || divergence.queuedBytes() > limitBytes) {
+        if (!limitsForSnapshot && context.memory().areSnapshotsFull()) {
+            limitWrites(JoinThrottle.UNLIMITED, false, nowNanos);
+        }
+        if (lagging ? caughtUp() : callbacks.lag() || divergence.queuedBytes() > limitBytes()) {
             setLagging(!lagging, nowNanos);
         }
     }
 
+    private long limitBytes() {
+        return context.settings().bounds().callbacks().bytes(context.memory());
+    }
+
     private boolean caughtUp() {
-        return callbacks.caughtUp() && divergence.queuedBytes() <= limitBytes / 2;
+        return callbacks.caughtUp() && divergence.queuedBytes() <= limitBytes() / 2;
     }
 
     /** Called at every tick. Repeats the notice while this member lags, since one may be lost. */

@@ -3,6 +3,7 @@ package org.consort.host.runtime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.consort.host.runtime.Environment.TaskExecutor;
 import org.consort.spi.CallbackFuture;
 import org.consort.spi.ThreadRole;
@@ -22,7 +23,7 @@ public final class Callbacks {
 
     private final TaskExecutor executor;
     private final String group;
-    private final long limitBytes;
+    private final LongSupplier limitBytes;
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicLong queued = new AtomicLong();
     private final AtomicLong done = new AtomicLong();
@@ -32,7 +33,7 @@ public final class Callbacks {
     private long watchedSinceNanos;
     private boolean warned;
 
-    public Callbacks(String group, TaskExecutor executor, long limitBytes) {
+    public Callbacks(String group, TaskExecutor executor, LongSupplier limitBytes) {
         this.group = group;
         this.executor = executor;
         this.limitBytes = limitBytes;
@@ -137,12 +138,12 @@ public final class Callbacks {
 
     /** True if more bytes are queued than the bound allows. */
     public boolean lag() {
-        return queuedBytes.get() > limitBytes;
+        return queuedBytes.get() > limitBytes.getAsLong();
     }
 
     /** True if the queue holds less than half of the bound. */
     public boolean caughtUp() {
-        return queuedBytes.get() <= limitBytes / 2;
+        return queuedBytes.get() <= limitBytes.getAsLong() / 2;
     }
 
     public long queuedBytes() {

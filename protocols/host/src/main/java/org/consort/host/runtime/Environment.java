@@ -59,6 +59,9 @@ public interface Environment {
         return 0;
     }
 
+    /** The maximum heap, from which the node derives its memory limits. */
+    long heapBytes();
+
     /** A random number. */
     long random();
 

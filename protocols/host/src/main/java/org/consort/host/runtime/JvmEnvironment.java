@@ -105,6 +105,11 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
+    public long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    @Override
     public long random() {
         return random.nextLong();
     }

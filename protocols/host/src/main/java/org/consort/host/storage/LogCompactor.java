@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.consort.host.context.MemberContext;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.runtime.Disk;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.protocol.Protocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +43,7 @@ final class LogCompactor {
     private boolean closed;
     private boolean ended;
     private long takenIndex = -1;
-    private long limitBytes;
+    private long snapshotBytes;
 
     /**
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
@@ -56,16 +57,20 @@ final class LogCompactor {
         this.epochLog = epochLog;
         this.machine = machine;
         this.continues = continues;
-        setLimit(0);
+        reserveSpace();
     }
 
     /** Lets the log grow as long as the last snapshot, so that snapshots cost in proportion to the writes. */
-    private void setLimit(long snapshotBytes) {
+    private long limitBytes() {
         // A restart holds the whole log in memory, beside the state.
-        long affordable = Math.min(snapshotBytes, Runtime.getRuntime().maxMemory() / 8);
-        limitBytes = Math.max(context.settings().bounds().storageLogBytes(), affordable);
+        long affordable =
+                Math.min(snapshotBytes, MemoryShare.LOG.of(context.memory().bytes()));
+        return Math.max(context.settings().bounds().storageLog().bytes(context.memory()), affordable);
+    }
+
+    private void reserveSpace() {
         // Nothing is deleted until the log has reached its limit and another snapshot is on disk.
-        context.environment().dataDirectory().reserve(context.name(), limitBytes + snapshotBytes);
+        context.environment().dataDirectory().reserve(context.name(), limitBytes() + snapshotBytes);
     }
 
     EpochLog epochLog() {
@@ -90,9 +95,18 @@ final class LogCompactor {
 
     /** Another snapshot at the same index would not make the log shorter. */
     private boolean isDue(GroupSnapshot.Source state) {
-        boolean isLong = epochLog.bytes() > limitBytes;
+        boolean isLong = epochLog.bytes() > limitBytes();
         boolean further = state.lastIndex() > takenIndex;
         return !ended && (again || isRequested || !epochLog.hasBegun() || isLong && further);
+    }
+
+    /** Whether the writes outrun the snapshot in progress. A restart would have to read them, and the log before them. */
+    boolean isOutrun() {
+        return step != Step.IDLE
+                && epochLog.bytes()
+                        > Math.max(
+                                limitBytes(),
+                                MemoryShare.LOG.of(context.memory().bytes()));
     }
 
     /** Takes a snapshot soon, however short the log is. */
@@ -150,7 +164,8 @@ final class LogCompactor {
         step = Step.IDLE;
         again = false;
         if (!closed) {
-            setLimit(bytes);
+            snapshotBytes = bytes;
+            reserveSpace();
             epochLog.begins(generation);
             stored.run();
         }

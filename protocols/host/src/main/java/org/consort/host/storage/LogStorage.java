@@ -125,6 +125,12 @@ public final class LogStorage implements EpochLog.Owner {
         return epochLog;
     }
 
+    /** See {@link LogCompactor#isOutrun}. */
+    public boolean isLogTooLong() {
+        LogCompactor compactor = present;
+        return compactor != null && compactor.isOutrun();
+    }
+
     /** True if what the current machine has said would survive a crash by now, or never will, since the machine keeps no records. */
     public boolean hasBegun() {
         LogCompactor compactor = present;

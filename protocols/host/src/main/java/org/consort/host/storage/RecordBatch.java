@@ -2,6 +2,8 @@ package org.consort.host.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.consort.spi.Frame;
 
@@ -25,7 +27,14 @@ public final class RecordBatch {
     private static final int INITIAL_BYTES = 1 << 12;
     private static final int NUMBER_AT = 8;
 
+    /** A batch may hold the whole retained log. A heap that is half full has no room for that in one array. */
+    private static final int PIECE_BYTES = 1 << 18;
+
     private final long generation;
+    /** The pieces before {@link #bytes}. No record spans two pieces. */
+    private final List<ByteBuffer> full = new ArrayList<>();
+
+    private int fullBytes;
     private ByteBuffer bytes;
     private int records;
 
@@ -51,7 +60,7 @@ public final class RecordBatch {
 
     /** How many bytes it takes on disk. */
     public int length() {
-        return bytes.position();
+        return fullBytes + bytes.position();
     }
 
     /** True if it has no record. */
@@ -68,22 +77,31 @@ public final class RecordBatch {
         records++;
     }
 
-    /** The bytes as they go to disk under this number, from the first to the limit. */
-    ByteBuffer sealed(long number) {
-        int end = bytes.position();
+    /** The bytes as they go to disk under this number, in pieces. */
+    List<ByteBuffer> sealed(long number) {
+        List<ByteBuffer> pieces = new ArrayList<>(full);
+        pieces.add(bytes);
+        pieces.replaceAll(
+                piece -> piece.duplicate().order(ByteOrder.LITTLE_ENDIAN).flip());
         CRC32C crc = new CRC32C();
-        for (int at = HEADER_BYTES; at < end; ) {
-            int length = bytes.getInt(at);
-            bytes.putInt(
-                    at + Integer.BYTES, crcOfRecord(crc, number, at, bytes.slice(at + RECORD_HEADER_BYTES, length)));
-            at += RECORD_HEADER_BYTES + length;
+        int before = 0;
+        for (ByteBuffer piece : pieces) {
+            for (int at = before == 0 ? HEADER_BYTES : 0; at < piece.limit(); ) {
+                int length = piece.getInt(at);
+                piece.putInt(
+                        at + Integer.BYTES,
+                        crcOfRecord(crc, number, before + at, piece.slice(at + RECORD_HEADER_BYTES, length)));
+                at += RECORD_HEADER_BYTES + length;
+            }
+            before += piece.limit();
         }
-        bytes.putInt(0, MAGIC);
-        bytes.putLong(NUMBER_AT, number)
-                .putInt(NUMBER_AT + Long.BYTES, end - HEADER_BYTES)
+        ByteBuffer first = pieces.get(0);
+        first.putInt(0, MAGIC)
+                .putLong(NUMBER_AT, number)
+                .putInt(NUMBER_AT + Long.BYTES, length() - HEADER_BYTES)
                 .putInt(NUMBER_AT + Long.BYTES + Integer.BYTES, records);
-        bytes.putInt(Integer.BYTES, crcOfHeader(crc, bytes, 0));
-        return bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN).position(0).limit(end);
+        first.putInt(Integer.BYTES, crcOfHeader(crc, first, 0));
+        return pieces;
     }
 
     static int crcOfHeader(CRC32C crc, ByteBuffer in, int at) {
@@ -103,8 +121,15 @@ public final class RecordBatch {
     }
 
     private void room(int more) {
-        if (bytes.remaining() < more) {
-            int capacity = Math.max(2 * bytes.capacity(), bytes.position() + more);
+        if (bytes.remaining() >= more) {
+            return;
+        }
+        if (!isEmpty() && bytes.position() + more > PIECE_BYTES) {
+            full.add(bytes);
+            fullBytes += bytes.position();
+            bytes = ByteBuffer.allocate(Math.max(INITIAL_BYTES, more)).order(ByteOrder.LITTLE_ENDIAN);
+        } else {
+            int capacity = Math.max(Math.min(PIECE_BYTES, 2 * bytes.capacity()), bytes.position() + more);
             bytes = ByteBuffer.allocate(capacity).order(ByteOrder.LITTLE_ENDIAN).put(bytes.flip());
         }
     }

@@ -69,7 +69,7 @@ public final class SegmentWriter {
         try {
             ByteBuffer again = unproven;
             if (again != null) {
-                force(again.duplicate());
+                force(List.of(again.duplicate()));
                 unproven = null;
             }
             force(batch.sealed(number));
@@ -79,9 +79,12 @@ public final class SegmentWriter {
         }
     }
 
-    private void force(ByteBuffer sealed) throws IOException {
-        long length = sealed.remaining();
-        open().write(sealed);
+    private void force(List<ByteBuffer> sealed) throws IOException {
+        long length = 0;
+        for (ByteBuffer piece : sealed) {
+            length += piece.remaining();
+            open().write(piece);
+        }
         open().force();
         if (!holdsStable) {
             stableFiles.add(file);
@@ -97,7 +100,7 @@ public final class SegmentWriter {
             return;
         }
         try {
-            ByteBuffer sealed = new RecordBatch(generation).sealed(number);
+            ByteBuffer sealed = new RecordBatch(generation).sealed(number).get(0);
             bytes += sealed.remaining();
             open().write(sealed);
         } catch (IOException e) {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubmissionQueue {
 
+    /** Models rely on entries of this size, whatever the memory budget is. The largest transaction fits. */
+    private static final long MODEL_ENTRY_BYTES = 5 << 20;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final SlabPool pool;
     private final BlockBuilder[] levels = new BlockBuilder[Delivery.values().length];
@@ -40,6 +43,8 @@ public final class SubmissionQueue {
     private long largeBytes;
     private long busy;
     private @Nullable Slab takenLast;
+    private LongSupplier messageBudget = () -> Long.MAX_VALUE;
+    private LongSupplier largeBudget = () -> Long.MAX_VALUE;
     private LongSupplier clock = () -> 0;
     private LongConsumer delivered = nanos -> {};
 
@@ -74,6 +79,17 @@ public final class SubmissionQueue {
     public void timed(LongSupplier clock, LongConsumer delivered) {
         this.clock = clock;
         this.delivered = delivered;
+    }
+
+    /**
+     * Limits the messages that travel in fragments by the memory budget, too. Must be called before anything is submitted.
+     *
+     * @param eachBytes the largest message
+     * @param allBytes most memory of all of them, unless there is only one
+     */
+    public void budget(LongSupplier eachBytes, LongSupplier allBytes) {
+        this.messageBudget = eachBytes;
+        this.largeBudget = allBytes;
     }
 
     /**
@@ -139,7 +155,7 @@ public final class SubmissionQueue {
     private Outcome.@Nullable Failure<?> addLarge(
             Submission<?> future, int target, ByteBuffer payload, Delivery level) {
         int length = payload.remaining();
-        Outcome.Failure<?> failure = reserveLarge(length);
+        Outcome.Failure<?> failure = reserveLarge(length, future instanceof Submission.OfOutcome);
         if (failure != null) {
             return failure;
         }
@@ -167,14 +183,21 @@ public final class SubmissionQueue {
         return null;
     }
 
-    private Outcome.@Nullable Failure<?> reserveLarge(int length) {
+    private Outcome.@Nullable Failure<?> reserveLarge(int length, boolean isOfModel) {
         lock.lock();
         try {
             if (refusal != null) {
                 return refusal;
             }
-            if (largeBytes > 0 && largeBytes + length > largeLimitBytes) {
-                return busy("message.limit.bytes, for all large messages together");
+            long affordable = Math.max(messageBudget.getAsLong(), isOfModel ? MODEL_ENTRY_BYTES : 0);
+            if (length > affordable) {
+                return new Outcome.NotExecuted<>(
+                        Reason.TOO_LARGE,
+                        "the message has " + length + " bytes, but the memory budget of the smallest member allows "
+                                + affordable + ": split it, or give the members larger heaps");
+            }
+            if (largeBytes > 0 && largeBytes + length > Math.min(largeLimitBytes, largeBudget.getAsLong())) {
+                return busy("the limit for all large messages together");
             }
             largeBytes += length;
             return null;

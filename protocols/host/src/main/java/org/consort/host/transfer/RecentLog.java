@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.LongSupplier;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,8 @@ public final class RecentLog {
         }
     }
 
-    private final long limitBytes;
-    private final int segmentBytes;
+    private final LongSupplier limit;
+    private int segmentBytes;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>();
     private final ArrayDeque<Segment> spare = new ArrayDeque<>();
     private long heldBytes;
@@ -47,9 +48,8 @@ public final class RecentLog {
     private long lastDigest;
 
     /** @param limitBytes the oldest records are dropped when it would use more memory */
-    public RecentLog(long limitBytes) {
-        this.limitBytes = limitBytes;
-        this.segmentBytes = (int) Math.min(SEGMENT_BYTES, limitBytes / SEGMENTS_AT_LEAST);
+    public RecentLog(LongSupplier limitBytes) {
+        this.limit = limitBytes;
     }
 
     /** Drops all records and releases the memory. The next record follows this position. */
@@ -104,6 +104,12 @@ public final class RecentLog {
     }
 
     private @Nullable Segment addSegment(int needed) {
+        long limitBytes = limit.getAsLong();
+        int fitting = (int) Math.min(SEGMENT_BYTES, limitBytes / SEGMENTS_AT_LEAST);
+        if (fitting != segmentBytes) {
+            segmentBytes = fitting;
+            spare.clear();
+        }
         // Segments grow with the log, so that a quiet group needs little memory.
         long grown = spare.isEmpty() ? Math.max(SMALLEST_SEGMENT_BYTES, heldBytes) : segmentBytes;
         int capacity = (int) Math.max(needed, Math.min(segmentBytes, grown));

@@ -14,6 +14,7 @@ import org.consort.spi.ByteWriter;
  * @param pauses how many changes of the stack it has seen
  * @param pauseMicros for how long the last of them interrupted its deliveries
  * @param responseNanos how long the others should wait for its answers
+ * @param capacity what it can hold for the group
  */
 public record MemberReport(
         long clock,
@@ -23,7 +24,27 @@ public record MemberReport(
         long callbackBytes,
         long pauses,
         long pauseMicros,
-        long responseNanos) {
+        long responseNanos,
+        Capacity capacity) {
+
+    /**
+     * The memory that a node has for one group.
+     *
+     * @param groupBytes the group's part of the heap, of which its buffers take their shares
+     * @param stateBytes how large the group's state may become
+     */
+    public record Capacity(long groupBytes, long stateBytes) {
+
+        /** What both nodes can hold. */
+        public Capacity min(Capacity other) {
+            return new Capacity(Math.min(groupBytes, other.groupBytes), Math.min(stateBytes, other.stateBytes));
+        }
+
+        /** Whether the difference is too large to wait for the next regular report. */
+        public boolean isFarFrom(Capacity other) {
+            return groupBytes != other.groupBytes || Math.abs(stateBytes - other.stateBytes) > groupBytes / 256;
+        }
+    }
 
     /** Appends it. */
     public ByteWriter write(ByteWriter out) {
@@ -34,7 +55,9 @@ public record MemberReport(
                 .putLong(callbackBytes)
                 .putLong(pauses)
                 .putLong(pauseMicros)
-                .putLong(responseNanos);
+                .putLong(responseNanos)
+                .putLong(capacity.groupBytes())
+                .putLong(capacity.stateBytes());
     }
 
     /** Reads one. */
@@ -47,7 +70,8 @@ public record MemberReport(
                 in.getLong(),
                 in.getLong(),
                 in.getLong(),
-                in.getLong());
+                in.getLong(),
+                new Capacity(in.getLong(0, Long.MAX_VALUE), in.getLong(0, Long.MAX_VALUE)));
         in.atEnd();
         return read;
     }

@@ -77,6 +77,11 @@ class EpochsTest {
         public void readable(long token) {}
 
         @Override
+        public long logBudgetBytes() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
         public long responseTimeoutNanos(MemberId peer) {
             return 1;
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** A callback that runs for too long is reported. */
 class CallbacksTest {
 
-    private final Callbacks callbacks = new Callbacks("orders", new CallingThread(), 1 << 20);
+    private final Callbacks callbacks = new Callbacks("orders", new CallingThread(), () -> 1 << 20);
 
     @Test
     void each_callback_that_runs_for_ten_seconds_is_reported_once() {

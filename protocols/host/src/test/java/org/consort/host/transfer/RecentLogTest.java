@@ -18,7 +18,7 @@ class RecentLogTest {
 
     private static final int LIMIT_BYTES = 1 << 16;
 
-    private final RecentLog log = new RecentLog(LIMIT_BYTES);
+    private final RecentLog log = new RecentLog(() -> LIMIT_BYTES);
     private long last;
 
     @Test

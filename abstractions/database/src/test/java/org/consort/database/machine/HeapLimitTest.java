@@ -1,0 +1,98 @@
+package org.consort.database.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.consort.Outcome;
+import org.consort.database.DatabaseError;
+import org.consort.database.Key;
+import org.consort.spi.model.MemoryBudget;
+import org.junit.jupiter.api.Test;
+
+class HeapLimitTest {
+
+    private static final int MIB = 1 << 20;
+
+    private final Cluster cluster = new Cluster(1);
+    private final Cluster.Node node = cluster.nodes.get(0);
+
+    @Test
+    void writes_that_are_in_flight_together_do_not_exceed_the_limit() {
+        Cluster two = new Cluster(2);
+        two.settled(two.at(0).create("t"));
+        var writes = LongStream.range(0, 10)
+                .mapToObj(i -> Outcome.of(two.at((int) i % 2).put("t", Key.of(i), new byte[MIB])))
+                .toList();
+
+        assertEquals(
+                3,
+                writes.stream()
+                        .filter(write -> two.settled(write).isRejected(DatabaseError.QUOTA))
+                        .count());
+    }
+
+    @Test
+    void a_value_counts_with_the_part_of_a_heap_region_that_it_wastes() {
+        assertEquals(
+                List.of(1L, 512L, 1024L, 2048L),
+                LongStream.of(1, 350, 520, 1024)
+                        .mapToObj(kib -> RowStore.heapBytes(new byte[1], new byte[(int) kib << 10]) >> 10)
+                        .toList());
+    }
+
+    @Test
+    void the_limits_are_part_of_a_snapshot() throws IOException {
+        fill();
+        RowStore restored =
+                node.machine.read(new ByteArrayInputStream(node.save())).store();
+
+        assertEquals(8 * MIB, restored.limitBytes());
+        assertEquals(2 * MIB, restored.history().limitBytes());
+        assertEquals(2, restored.history().size());
+        assertEquals(store().heapBytes(), restored.heapBytes());
+    }
+
+    @Test
+    void deleted_rows_are_held_until_they_leave_the_history() {
+        fill();
+        LongStream.range(0, 7).forEach(i -> node.entry(RequestCodec.delete("t", Key.of(i))));
+        assertEquals(0, store().heapBytes());
+        assertTrue(store().heldBytes() > 5 * MIB);
+
+        node.entry(RequestCodec.compact(store().revision()));
+        assertEquals(0, store().heldBytes());
+    }
+
+    @Test
+    void an_open_snapshot_reports_the_overwritten_rows_that_it_keeps() {
+        AtomicLong kept = new AtomicLong();
+        MemoryBudget budget = new MemoryBudget() {
+            @Override
+            public void reportSnapshot(long moreBytes) {
+                kept.addAndGet(moreBytes);
+            }
+        };
+        fill();
+        StateSnapshot snapshot = new StateSnapshot(node.machine.state(), 0, null, budget);
+        fill();
+        fill();
+        assertEquals(store().heapBytes(), kept.get());
+
+        snapshot.close();
+        assertEquals(0, kept.get());
+    }
+
+    private void fill() {
+        node.entry(RequestCodec.withLimits(8 * MIB, 2 * MIB, RequestCodec.create("t", 1L << 30)));
+        LongStream.range(0, 10).forEach(i -> node.entry(RequestCodec.put("t", Key.of(i), new byte[520 << 10])));
+    }
+
+    private RowStore store() {
+        return node.machine.state().store();
+    }
+}

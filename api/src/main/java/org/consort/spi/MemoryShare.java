@@ -1,0 +1,50 @@
+package org.consort.spi;
+
+/**
+ * The parts into which a node divides its heap. All groups of the node share each part, and together the parts are smaller than the heap.
+ * See {@code docs/memory-budget.md}.
+ */
+public enum MemoryShare {
+    /** The replicated state: rows, regions and jars. */
+    STATE(24),
+    /** The database's history of writes. */
+    HISTORY(3),
+    /** Overwritten rows that open snapshots still need. They may also use what is free of {@link #STATE}. */
+    SNAPSHOTS(1),
+    /** The entries that a protocol keeps for slow members, or that a restart reads from disk. */
+    LOG(8),
+    /** The entries that are kept for members that rejoin. */
+    RECENT_LOG(4),
+    /** Large messages that have not arrived completely. */
+    INCOMING(4),
+    /** Submissions that are not delivered yet. */
+    OUTGOING(2),
+    /** Messages that wait for listeners. */
+    CALLBACKS(2),
+    /** The part of a snapshot that is on its way to a joiner. */
+    TRANSFER_WINDOW(1),
+    /** The entries that a joiner gets after its snapshot. */
+    TRANSFER_TAIL(1),
+    /** Requests of etcd clients that are in progress. */
+    ETCD_REQUESTS(2),
+    /** The response to a range request of an etcd client. */
+    ETCD_RESPONSE(4),
+    /** The bodies of HTTP requests. */
+    HTTP_REQUESTS(2),
+    /** The bodies of HTTP responses. */
+    HTTP_RESPONSES(4);
+
+    /** The heap that simulations and offline tools assume, so that their results are the same on every machine. */
+    public static final long NOMINAL_HEAP_BYTES = 8L << 30;
+
+    private final int sixtyFourths;
+
+    MemoryShare(int sixtyFourths) {
+        this.sixtyFourths = sixtyFourths;
+    }
+
+    /** This share of a heap, or of a group's part of it, in bytes. */
+    public long of(long budgetBytes) {
+        return budgetBytes / 64 * sixtyFourths;
+    }
+}

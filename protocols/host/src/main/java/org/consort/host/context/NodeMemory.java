@@ -1,0 +1,216 @@
+package org.consort.host.context;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consort.Member;
+import org.consort.View;
+import org.consort.VoterId;
+import org.consort.host.wire.MemberReport.Capacity;
+import org.consort.spi.MemoryShare;
+import org.consort.spi.model.MemoryBudget;
+
+/**
+ * Divides a node's heap among its groups. For buffers, each group gets an equal part. The share for state goes to whichever model uses it
+ * first. Every member holds what one member submits, so a group is limited by its smallest member.
+ *
+ * <p>Thread-safe. Each change computes all limits again, so that reading one needs no lock.
+ */
+public final class NodeMemory {
+
+    /** The member property with the maximum heap in bytes. The others rely on it until the member's first report arrives. */
+    public static final String HEAP_PROPERTY = "consort.heap";
+
+    /** Such a message takes no more memory than the window that each sender has anyway. */
+    private static final long LEAST_MESSAGE_BYTES = 1 << 20;
+
+    /** Smaller changes of a state are not worth the lock. */
+    private static final long PRECISION_BYTES = 64 << 10;
+
+    private final long heapBytes;
+    private final List<GroupMemory> groups = new ArrayList<>();
+    private final AtomicLong allSnapshotBytes = new AtomicLong();
+    private volatile long snapshotLimitBytes;
+
+    public NodeMemory(long heapBytes) {
+        this.heapBytes = heapBytes;
+    }
+
+    /** Adds a group, until it is closed. */
+    public synchronized GroupMemory open() {
+        GroupMemory group = new GroupMemory();
+        groups.add(group);
+        divide();
+        return group;
+    }
+
+    private synchronized void change(Runnable change) {
+        change.run();
+        divide();
+    }
+
+    private void divide() {
+        long free = MemoryShare.STATE.of(heapBytes);
+        for (GroupMemory group : groups) {
+            free -= group.stateBytes();
+        }
+        snapshotLimitBytes = Math.max(0, free) + MemoryShare.SNAPSHOTS.of(heapBytes);
+        for (GroupMemory group : groups) {
+            group.assign(new Capacity(heapBytes / groups.size(), Math.max(0, free + group.stateBytes())));
+        }
+    }
+
+    private static Capacity ofHeap(long bytes) {
+        return new Capacity(bytes, MemoryShare.STATE.of(bytes));
+    }
+
+    /** One group's part of the budget, across the incarnations of its member. */
+    public final class GroupMemory {
+        private final Map<Integer, ModelMemory> models = new HashMap<>();
+        private final Map<String, Capacity> others = new HashMap<>();
+        private final AtomicLong snapshotBytes = new AtomicLong();
+        private List<Member> members = List.of();
+        private volatile Capacity own = ofHeap(heapBytes);
+        private volatile Capacity smallest = own;
+        private volatile long messageBytes;
+        private volatile long outgoingBytes;
+
+        private GroupMemory() {}
+
+        /** What this node can hold for the group. */
+        public Capacity own() {
+            return own;
+        }
+
+        /** See {@link MemoryBudget#groupBytes}. */
+        public long bytes() {
+            return smallest.groupBytes();
+        }
+
+        /** The largest message that all members can send at once. A receiver holds one incomplete message of each. */
+        public long messageBytes() {
+            return messageBytes;
+        }
+
+        /** How much this member may have in flight in large messages. Less in large groups, because it all arrives at every member. */
+        public long outgoingBytes() {
+            return outgoingBytes;
+        }
+
+        /** Whether this group's open snapshots have no room for more overwritten state. */
+        public boolean areSnapshotsFull() {
+            return snapshotBytes.get() > 0 && allSnapshotBytes.get() > snapshotLimitBytes;
+        }
+
+        /** The budget of the model in this slot. */
+        public MemoryBudget model(int slot) {
+            synchronized (NodeMemory.this) {
+                ModelMemory model = models.computeIfAbsent(slot, unused -> new ModelMemory(this));
+                divide();
+                return model;
+            }
+        }
+
+        /** Follows the group's members. A voter that is away still counts, because it has to hold the state when it returns. */
+        public void follow(View view, Collection<VoterId> voters) {
+            change(() -> {
+                others.keySet()
+                        .removeIf(name -> view.member(name).isEmpty()
+                                && voters.stream()
+                                        .noneMatch(voter -> voter.name().equals(name)));
+                for (Member member : view.members()) {
+                    if (!members.contains(member)) {
+                        String heap = member.properties().getOrDefault(HEAP_PROPERTY, "");
+                        others.put(
+                                member.name(), ofHeap(heap.matches("[0-9]{1,18}") ? Long.parseLong(heap) : heapBytes));
+                    }
+                }
+                members = view.members();
+            });
+        }
+
+        /** A member has reported what it can hold. */
+        public void reported(String member, Capacity capacity) {
+            change(() -> others.replace(member, capacity));
+        }
+
+        /** Returns the group's memory to the other groups. */
+        public void close() {
+            change(() -> groups.remove(this));
+        }
+
+        void describe(Map<String, String> into) {
+            synchronized (NodeMemory.this) {
+                into.put("budget.bytes", String.valueOf(bytes()));
+                into.put("budget.message.bytes", String.valueOf(messageBytes));
+                into.put("budget.state.bytes", String.valueOf(smallest.stateBytes()));
+                into.put("budget.state.used.bytes", String.valueOf(stateBytes()));
+            }
+        }
+
+        private long stateBytes() {
+            long sum = 0;
+            for (ModelMemory model : models.values()) {
+                sum += model.usedBytes;
+            }
+            return sum;
+        }
+
+        private void assign(Capacity here) {
+            Capacity least = here;
+            for (Capacity other : others.values()) {
+                least = least.min(other);
+            }
+            own = here;
+            smallest = least;
+            outgoingBytes = MemoryShare.OUTGOING.of(least.groupBytes()) * 3 / Math.max(3, members.size());
+            messageBytes = Math.max(
+                    LEAST_MESSAGE_BYTES, MemoryShare.INCOMING.of(least.groupBytes()) / Math.max(2, members.size()));
+            long free = least.stateBytes() - stateBytes();
+            for (ModelMemory model : models.values()) {
+                model.limitBytes = Math.max(0, free + model.usedBytes);
+            }
+        }
+    }
+
+    private final class ModelMemory implements MemoryBudget {
+        private final GroupMemory group;
+        private volatile long usedBytes;
+        private volatile long limitBytes;
+
+        ModelMemory(GroupMemory group) {
+            this.group = group;
+        }
+
+        @Override
+        public long heapBytes() {
+            return heapBytes;
+        }
+
+        @Override
+        public long groupBytes() {
+            return group.bytes();
+        }
+
+        @Override
+        public long stateLimitBytes() {
+            return limitBytes;
+        }
+
+        @Override
+        public void reportSnapshot(long moreBytes) {
+            group.snapshotBytes.addAndGet(moreBytes);
+            allSnapshotBytes.addAndGet(moreBytes);
+        }
+
+        @Override
+        public void reportState(long bytes) {
+            if (Math.abs(bytes - usedBytes) >= PRECISION_BYTES) {
+                change(() -> usedBytes = bytes);
+            }
+        }
+    }
+}
