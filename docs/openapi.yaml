@@ -148,6 +148,33 @@ paths:
             application/json:
               schema: { $ref: "#/components/schemas/Voters" }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/versions:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: getVersions
+      summary: List the version levels
+      responses:
+        "200":
+          description: The levels, sorted by module
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Versions" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/versions/raise:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    post:
+      operationId: raiseVersions
+      summary: Raise the version levels after a rolling upgrade
+      description: All members and voters must run the same versions. This can't be undone, and always requires a token.
+      responses:
+        "200":
+          description: The levels, sorted by module
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Versions" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/messages:
     parameters:
       - $ref: "#/components/parameters/group"
@@ -1417,6 +1444,21 @@ components:
         transport: { type: string }
         security: { type: string }
         settings: { $ref: "#/components/schemas/Texts" }
+    Versions:
+      type: object
+      required: [modules]
+      additionalProperties: false
+      properties:
+        modules:
+          type: array
+          items:
+            type: object
+            required: [module, level, installed]
+            additionalProperties: false
+            properties:
+              module: { type: string, description: "The name of a model, or host" }
+              level: { type: integer, description: "The group's level; -1 for a model that is not enabled yet" }
+              installed: { type: integer, description: "The highest level that this node supports" }
     Voters:
       type: object
       required: [nodes, failureTolerance]

@@ -77,6 +77,7 @@ public interface Group extends Messenger {
      * @param view the last one that was installed here
      * @param leader the member that decides the order; empty during an election, and unless this node is {@link State#ACTIVE}
      * @param voters those of a durable group, running or not. Empty for a group in memory, and until this node knows them
+     * @param versions sorted by module; empty until this node has joined
      * @param conditions the most urgent one first; empty if all is well
      * @param hasLastCopy whether the group's state is in memory, and no other node in reach has it
      * @param suspicionTimeout this node's {@code suspicion.timeout.ms}
@@ -87,6 +88,7 @@ public interface Group extends Messenger {
             Optional<View> view,
             Optional<MemberId> leader,
             List<VoterId> voters,
+            List<VersionLevel> versions,
             List<Condition> conditions,
             boolean hasLastCopy,
             Duration suspicionTimeout,
@@ -95,6 +97,7 @@ public interface Group extends Messenger {
         /** Copies the lists. */
         public Status {
             voters = List.copyOf(voters);
+            versions = List.copyOf(versions);
             conditions = List.copyOf(conditions);
         }
 
@@ -293,6 +296,15 @@ public interface Group extends Messenger {
      *     {@link OutcomeUnknownException} if the change is not committed within five suspicion timeouts, or another change comes first
      */
     CompletableFuture<List<VoterId>> changeVoters(Set<String> remove, Set<String> add);
+
+    /**
+     * Completes a rolling upgrade: raises the version level of each module to the installed version, which enables its new operations.
+     * <b>This can't be undone.</b> Nodes with an older version can then neither join the group nor read its logs. It is safe to repeat the call.
+     *
+     * @return the levels. Fails with {@link NotExecutedException} if the members run different versions, a voter is missing, the view changes
+     *     meanwhile, or this node is no {@linkplain #isOperator operator}; otherwise like {@link #submit(ByteBuffer)}
+     */
+    CompletableFuture<List<VersionLevel>> raiseVersionLevels();
 
     /** The group's counters, gauges and settings, sorted by name. */
     Map<String, String> statistics();

@@ -1,5 +1,6 @@
 package org.consort.spi.model;
 
+import java.nio.ByteBuffer;
 import org.consort.Group;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
@@ -17,11 +18,24 @@ public interface ModelFactory {
     Class<?> type();
 
     /**
-     * The version of the model's log entries and snapshots. A member with an incompatible version can't join the group, and a bundle can't be updated
-     * to one while the group runs.
+     * The version of the model's log entries and snapshots. Increase the minor number with each change of their format or effect; see
+     * {@link #requiredLevel} and {@link StateMachine#levelChanged}. A node can't join the group or read its log if it has another major number, or a
+     * minor number below the group's {@linkplain org.consort.VersionLevel version level}.
      */
     default WireVersion wire() {
         return WireVersion.FIRST;
+    }
+
+    /**
+     * The minor number of the first {@link #wire} version that can apply this entry. While the group's version level is lower, the host refuses to
+     * submit the entry, and never passes it to {@link StateMachine#apply}. Older versions must reject it without changing their state.
+     * Any thread; the result must depend only on the bytes.
+     *
+     * @param payload read-only, big-endian, and starting at index 0. It may be malformed: then return 0, or throw
+     *     {@link org.consort.spi.MalformedException}, which means the same
+     */
+    default int requiredLevel(ByteBuffer payload) {
+        return 0;
     }
 
     /**

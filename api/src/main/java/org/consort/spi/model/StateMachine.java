@@ -35,9 +35,16 @@ public interface StateMachine {
 
     /**
      * Applies a view, which is the next entry of the log. The first call on the group's thread is always this one, with the view in which
-     * the machine starts. Only {@link #restore} or {@link #takeOver} can come earlier. This member may not be in that first view yet.
+     * the machine starts. Only {@link #restore}, {@link #takeOver} and {@link #levelChanged} can come earlier. This member may not be in that first view yet.
      */
     void viewChanged(View view);
+
+    /**
+     * Sets the group's {@linkplain org.consort.VersionLevel version level} for this model. Called before the first view, and at the position of the
+     * log where the level is raised. The machine must apply entries and write snapshots exactly as the version with this minor number does, because
+     * other members may run that version. The host stores the level, and may repeat the call with the same one.
+     */
+    default void levelChanged(int level) {}
 
     /** Applies a tally of the answers to a vote, which is the next entry of the log. */
     default void tallied(Tally tally, long index) {}

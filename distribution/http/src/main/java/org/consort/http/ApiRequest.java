@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
+import org.consort.VersionLevel;
 import org.consort.VoterId;
 import org.consort.feature.FeatureReader;
 import org.consort.spi.Role;
@@ -168,6 +169,12 @@ final class ApiRequest {
     CompletableFuture<List<VoterId>> changeVoters(List<String> remove, List<String> add) {
         wantToken("the voters decide on how many disks a write is stored");
         return group().changeVoters(Set.copyOf(remove), Set.copyOf(add));
+    }
+
+    /** Raises the group's version levels, if the client may. */
+    CompletableFuture<List<VersionLevel>> raiseVersionLevels() {
+        wantToken("a version level can't be lowered again");
+        return group().raiseVersionLevels();
     }
 
     private static boolean isDurable(ProtocolStack stack) {

@@ -39,6 +39,10 @@ final class GroupHandlers {
                 Route.of("POST", "/v1/groups/{group}/voters", GroupHandlers::changeVoters)
                         .fields("remove", "add", "replace")
                         .load(Route.Load.OPERATOR),
+                Route.get("/v1/groups/{group}/versions", GroupHandlers::versions)
+                        .load(Route.Load.LOCAL),
+                Route.of("POST", "/v1/groups/{group}/versions/raise", GroupHandlers::raiseVersions)
+                        .load(Route.Load.OPERATOR),
                 Route.of("POST", "/v1/groups/{group}/messages", GroupHandlers::submit)
                         .query("id")
                         .role(Role.WRITE));
@@ -134,6 +138,19 @@ final class GroupHandlers {
                 request.await(Outcome.of(request.changeVoters(remove, add))).orElseThrow(() -> Refusals.late(request));
         if (outcome instanceof Outcome.Done) {
             return voters(request);
+        }
+        throw problem(outcome);
+    }
+
+    private static ApiResponse versions(ApiRequest request) {
+        return ApiResponse.of(GroupJson.versions(request.group().status()));
+    }
+
+    private static ApiResponse raiseVersions(ApiRequest request) throws InterruptedException {
+        Outcome<?> outcome =
+                request.await(Outcome.of(request.raiseVersionLevels())).orElseThrow(() -> Refusals.late(request));
+        if (outcome instanceof Outcome.Done) {
+            return versions(request);
         }
         throw problem(outcome);
     }

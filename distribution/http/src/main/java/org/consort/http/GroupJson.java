@@ -61,6 +61,15 @@ final class GroupJson {
         return facts;
     }
 
+    static Map<String, Object> versions(Group.Status status) {
+        return Map.of(
+                "modules",
+                status.versions().stream()
+                        .map(each -> new TreeMap<>(
+                                Map.of("module", each.module(), "level", each.level(), "installed", each.installed())))
+                        .toList());
+    }
+
     /** The voters, followed by the other members. In memory, every member votes. */
     static Map<String, Object> voters(Group.Status status) {
         List<VoterId> members = status.view().stream()

@@ -63,6 +63,8 @@ class AccessMatrixTest {
             READ      GET ~/history
             READ      GET ~/voters
             OPERATE   POST ~/voters {"add":["nobody"]}
+            READ      GET ~/versions
+            OPERATE   POST ~/versions/raise
             READ      GET ~/stack
             ANONYMOUS PUT ~/stack {"protocol":"none","settings":{"storage":"durable"}}
             OPERATE   PUT ~/stack {"protocol":"none","settings":{"storage":"durable"},"security":"encrypted:k"}

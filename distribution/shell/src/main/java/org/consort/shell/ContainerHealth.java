@@ -100,6 +100,13 @@ final class ContainerHealth {
         if (!seen.isEmpty()) {
             StatusTables.printList(seen, out, false);
         }
+        for (Group group : seen) {
+            group.status().versions().stream()
+                    .filter(each -> each.level() < each.installed())
+                    .forEach(each -> out.println(group.name() + ": '" + each.module() + "' is at version level "
+                            + each.level() + " of " + each.installed()
+                            + ". When all nodes are upgraded, run 'consort versions raise'"));
+        }
         wrong.forEach(problem -> out.println("problem: " + problem.text()));
     }
 
@@ -159,7 +166,10 @@ final class ContainerHealth {
                 status.conditions().stream()
                         .map(condition -> condition.kind().name())
                         .toList());
-        StatusTables.viewOf(group).ifPresent(view -> {
+        Map<String, Integer> levels = new LinkedHashMap<>();
+        status.versions().forEach(each -> levels.put(each.module(), each.level()));
+        facts.put("versionLevels", levels);
+        status.view().ifPresent(view -> {
             facts.put("view", view.number());
             facts.put("members", view.members().stream().map(m -> m.name()).toList());
         });

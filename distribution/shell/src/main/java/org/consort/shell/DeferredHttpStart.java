@@ -87,7 +87,7 @@ public final class DeferredHttpStart {
         while (System.nanoTime() - began < LATEST_NANOS && System.nanoTime() - calmSince < CALM_NANOS) {
             List<Group> all = groups.all();
             List<Long> views = all.stream()
-                    .map(group -> StatusTables.viewOf(group).map(View::number).orElse(0L))
+                    .map(group -> group.status().view().map(View::number).orElse(0L))
                     .toList();
             if (views.isEmpty()
                     || !views.equals(before)

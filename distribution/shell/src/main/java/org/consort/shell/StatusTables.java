@@ -22,7 +22,7 @@ final class StatusTables {
         TextTable table = new TextTable(
                 columns.subList(0, columns.size() - (withWhy ? 0 : 1)).toArray(String[]::new));
         for (Group group : groups) {
-            Optional<View> view = viewOf(group);
+            Optional<View> view = group.status().view();
             table.row(
                     group.name(),
                     group.state(),
@@ -98,17 +98,9 @@ final class StatusTables {
         return table;
     }
 
-    static Optional<View> viewOf(Group group) {
-        try {
-            return Optional.of(group.view());
-        } catch (IllegalStateException e) {
-            // No view is installed yet, which the API reports only by this exception.
-            return Optional.empty();
-        }
-    }
-
     private static View installed(Group group) {
-        return viewOf(group)
+        return group.status()
+                .view()
                 .orElseThrow(() -> new CommandFailure(
                         "group '" + group.name() + "' has no view yet: " + group.state() + ". " + group.stateDetail()));
     }

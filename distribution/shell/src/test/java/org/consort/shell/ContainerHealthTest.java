@@ -37,6 +37,7 @@ class ContainerHealthTest {
                         Optional.empty(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         false,
                         Duration.ZERO,
                         Duration.ZERO);

@@ -99,6 +99,8 @@ class StructureTest {
                 "ClientDeployer",
                 ".Group.changeStack(",
                 "ApiRequest",
+                ".Group.raiseVersionLevels(",
+                "ApiRequest",
                 ".Group.changeVoters(",
                 "ApiRequest");
         Set<String> users = new TreeSet<>();

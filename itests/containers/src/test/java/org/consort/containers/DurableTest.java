@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Containers whose group's log is on disk, killed all at once, and then repaired as {@code docs/voters.md} says. */
+/** Containers whose group's log is on disk, killed all at once, and then resized, upgraded and repaired under load, as the runbook says. */
 @Tag("full")
 class DurableTest {
 
@@ -35,9 +35,10 @@ class DurableTest {
 
     @Test
     void a_group_outlives_kill_9_of_all_its_containers() throws Exception {
-        homes = TestHome.create(folder, "a", "b", "c", "d");
+        homes = TestHome.create(folder, "a", "b", "c", "d", "e");
 
         for (TestHome home : homes) {
+            install("consort-" + home.name(), false);
             Files.writeString(
                     home.folder().resolve("etc/org.consort.group-main.cfg"),
                     "protocol = quorum\nquorum.storage = durable\npolicy = static\nstatic.members = a, b, c\n",
@@ -64,35 +65,87 @@ class DurableTest {
                 "index " + next + " comes behind all that was acknowledged: " + acknowledged);
         assertTrue(homes.get(0).log().contains("log=resumed"), homes.get(0).log());
 
-        followRunbook(homes.get(0), homes.get(2), homes.get(3));
+        try (RowLoad load = new RowLoad(homes)) {
+            growAndShrink(homes.get(0), load);
+            upgrade(homes.get(0), homes.get(3), load);
+            repair(homes.get(0), homes.get(2), load);
+        }
         assertTrue(submit(homes.get(0)) > next);
     }
 
-    private void followRunbook(TestHome a, TestHome c, TestHome d) throws Exception {
-        d.run("start").expect(0);
-        Await.until("d is a learner", () -> run(a, "voters", "list").output().matches("(?s).*\nd +learner.*"), a::log);
-        assertFalse(documented(a, "voters", "add", "d").contains("learner"));
-        assertTrue(documented(a, "voters", "remove", "d").contains("learner"));
-        d.run("stop").expect(0);
+    private void growAndShrink(TestHome a, RowLoad load) throws Exception {
+        for (TestHome home : homes.subList(3, 5)) {
+            run(home, "start").expect(0);
+        }
+        assertTrue(documented(a, "voters", "add", "d").matches("(?s).*\nd +voter.*\ne +learner.*"));
+        assertFalse(run(a, "voters", "add", "e").expect(0).output().contains("learner"));
+        load.assertEqualAndComplete(homes);
 
+        run(a, "voters", "remove", "e").expect(0);
+        assertTrue(documented(a, "voters", "remove", "d").matches("(?s).*\nd +learner.*\ne +learner.*"));
+        for (TestHome home : homes.subList(3, 5)) {
+            home.run("stop").expect(0);
+        }
+        load.assertEqualAndComplete(homes.subList(0, 3));
+    }
+
+    private void upgrade(TestHome a, TestHome old, RowLoad load) throws Exception {
+        List<TestHome> voters = homes.subList(0, 3);
+        install("consort-0.2.0", true);
+        for (TestHome home : voters) {
+            documented(home, "upgrade", "consort-0.2.0");
+            assertTrue(documented(home, "status").contains("'counter' is at version level 0 of 1"));
+            home.run("shell", "counter:increment").says("Done");
+            home.run("shell", "counter:negate").says("consort versions raise");
+            if (home.equals(a)) {
+                run(a, "versions", "raise").expect(1).says("does not support level 1 of 'counter'");
+            }
+            load.assertEqualAndComplete(voters);
+        }
+        assertTrue(documented(a, "versions", "list").matches("(?s).*\ncounter +0 +1.*"));
+        assertTrue(documented(a, "versions", "raise").matches("(?s).*\ncounter +1 +1.*"));
+        a.run("shell", "counter:negate").says("Done");
+        for (TestHome home : voters) {
+            home.run("shell", "counter:value").says("value=-3.");
+        }
+
+        run(old, "start", "--wait", "1");
+        Await.until("a refusal", () -> old.log().contains("version level of 'counter' is 1"), old::log);
+        old.run("stop", "--force");
+    }
+
+    /** Copies the distribution, and adds one of two builds of a model. */
+    private void install(String name, boolean isNext) throws Exception {
+        command(List.of(
+                        "cp",
+                        "-R",
+                        ConsortScript.distribution().toAbsolutePath().toString(),
+                        name))
+                .expect(0);
+        Jars.counter(folder.resolve(name).resolve("bundles/3"), isNext);
+    }
+
+    private void repair(TestHome a, TestHome c, RowLoad load) throws Exception {
         c.run("stop").expect(0);
         run(a, "voters", "remove", "b").expect(1).says("no majority without c");
         Files.move(c.folder().resolve("data/log-main"), c.folder().resolve("lost"));
-        c.run("start").expect(0);
+        run(c, "start").expect(0);
         a.run("status").expect(2).says("consort voters replace c");
         documented(a, "voters", "replace", "c");
         a.run("status").expect(0);
+        load.assertEqualAndComplete(homes.subList(0, 3));
 
         kill(homes.subList(1, 3));
         Await.until("a is blocked", () -> a.run("status").output().contains("BLOCKED"), a::log);
         documented(a, "shell", "stack set quorum storage=durable --force --yes");
     }
 
-    /** Runs a command that the page has, and returns its output. */
-    private static String documented(TestHome home, String... words) throws Exception {
+    /** Runs a command that the runbook has, and returns its output. */
+    private String documented(TestHome home, String... words) throws Exception {
         String line = "consort " + String.join(" ", words);
         assertTrue(
-                Files.readString(Path.of("../../docs/voters.md"))
+                (Files.readString(Path.of("../../docs/voters.md"))
+                                + Files.readString(Path.of("../../docs/upgrades.md")))
                         .replace("'", "")
                         .lines()
                         .anyMatch(line::equals),
@@ -100,11 +153,19 @@ class DurableTest {
         return run(home, words).expect(0).output();
     }
 
-    /** A command of two words takes its options after both. */
-    private static ConsortScript.Result run(TestHome home, String... words) throws Exception {
+    /** Uses the node's own installation. A command of two words takes its options after both. */
+    private ConsortScript.Result run(TestHome home, String... words) throws Exception {
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("--home", home.folder().toString()));
-        return ConsortScript.run(all.toArray(String[]::new));
+        all.add(
+                0,
+                folder.resolve("consort-" + home.name()).resolve("bin/consort").toString());
+        return command(all);
+    }
+
+    private ConsortScript.Result command(List<String> words) throws Exception {
+        return ConsortScript.run(
+                new ProcessBuilder(words).directory(folder.toFile()), Files.createTempFile(folder, "output", ""), 180);
     }
 
     private static void kill(List<TestHome> victims) throws Exception {
@@ -119,7 +180,7 @@ class DurableTest {
     /** All at once: none of them is in the group before a majority is. */
     private void startAll() throws Exception {
         for (TestHome home : homes.subList(0, 3)) {
-            home.run("start", "--wait", "1");
+            run(home, "start", "--wait", "1");
         }
         for (TestHome home : homes.subList(0, 3)) {
             Await.until("it is in the group", () -> home.run("status").code() == 0, home::log);

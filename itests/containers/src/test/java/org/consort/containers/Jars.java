@@ -93,6 +93,12 @@ final class Jars {
         return user(folder, "test-probe", imports, "FrameworkProbe");
     }
 
+    /** One of two builds of a model. */
+    static Path counter(Path folder, boolean isNext) throws IOException {
+        String[] classes = isNext ? new String[] {"NextCounter", "Counter"} : new String[] {"Counter"};
+        return user(folder, "test-counter", "org.consort,org.consort.spi,org.consort.spi.model", classes);
+    }
+
     /** A user's bundle; its first class is the activator. */
     private static Path user(Path folder, String name, String imports, String... classes) throws IOException {
         Map<String, String> headers =

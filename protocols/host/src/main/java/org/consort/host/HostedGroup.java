@@ -29,6 +29,7 @@ import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.StackChangeResult;
+import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.backup.LiveBackup;
@@ -375,6 +376,11 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         Set<String> added = Set.copyOf(add);
         return ValueFuture.of(stackRequests.<List<VoterId>>ask(
                 () -> local, (of, outcome) -> of.changeVoters(removed, added, outcome)));
+    }
+
+    @Override
+    public CompletableFuture<List<VersionLevel>> raiseVersionLevels() {
+        return ValueFuture.of(stackRequests.<List<VersionLevel>>ask(() -> local, LocalMember::raiseVersionLevels));
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.consort.host.security.SecurityLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of the stack and of the voters that users of this node have requested and that have no outcome yet. Each gets one, whichever incarnation it was
+ * The changes of the stack, the voters and the version levels that users of this node have requested and that have no outcome yet. Each gets one, whichever incarnation it was
  * requested in. Any thread.
  */
 final class StackRequests {

@@ -18,6 +18,7 @@ import org.consort.Outcome;
 import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Settings;
+import org.consort.spi.WireVersion;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
@@ -62,6 +63,13 @@ final class HistoryModel implements StateMachine {
     }
 
     public static final class Factory implements ModelFactory {
+        WireVersion wire = WireVersion.FIRST;
+
+        @Override
+        public WireVersion wire() {
+            return wire;
+        }
+
         @Override
         public String name() {
             return "history";

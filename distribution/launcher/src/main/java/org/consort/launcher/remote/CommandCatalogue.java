@@ -18,6 +18,7 @@ final class CommandCatalogue {
     private static final String UPLOAD_OPTIONS = " [--where CONDITION] [--repository URL]" + DEPLOY_OPTIONS;
     private static final String DEPLOY = "progress=true&dryRun={--dry-run}&timeoutMillis={--timeout}";
     private static final String VOTERS = "nodes: name role state disk";
+    private static final String VERSIONS = "modules: module level installed";
     private static final String PROBLEMS = "problems: member problem";
     private static final String PLACE = "outcome epoch=receipt.epoch index=receipt.index";
 
@@ -57,6 +58,8 @@ final class CommandCatalogue {
                     "POST " + GROUP + "/voters",
                     VOTERS,
                     "{\"replace\": [\"OLD\", \"NEW\"]}"),
+            new Command("versions list", "GET " + GROUP + "/versions", VERSIONS),
+            new Command("versions raise", "POST " + GROUP + "/versions/raise", VERSIONS),
             new Command(
                     "db tables", "GET " + GROUP + "/tables", "tables: table=name revision rows bytes quota=quotaBytes"),
             new Command(

@@ -21,6 +21,7 @@ import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.StackChangeResult;
+import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.spi.ValueFuture;
@@ -94,6 +95,7 @@ public final class StubGroup implements Group {
                 Optional.of(view().oldest().id()),
                 List.of(),
                 List.of(),
+                List.of(),
                 false,
                 Duration.ofSeconds(2),
                 Duration.ZERO);
@@ -102,6 +104,11 @@ public final class StubGroup implements Group {
     @Override
     public CompletableFuture<List<VoterId>> changeVoters(Set<String> remove, Set<String> add) {
         return ValueFuture.failed(new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, "this group is not durable"));
+    }
+
+    @Override
+    public CompletableFuture<List<VersionLevel>> raiseVersionLevels() {
+        return CompletableFuture.completedFuture(List.of());
     }
 
     @Override

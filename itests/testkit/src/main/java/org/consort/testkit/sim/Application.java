@@ -1,9 +1,11 @@
 package org.consort.testkit.sim;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.spi.model.ModelFactory;
 
 /** Code of a test that runs in the processes of a {@link ClusterSim}, whether or not they are in the group. */
 @FunctionalInterface
@@ -11,6 +13,16 @@ public interface Application {
 
     /** A node's process has started. It has not joined yet. */
     void started(Process process);
+
+    /** Further models for the process that this node starts now. Nodes may get different versions. */
+    default List<ModelFactory> models(String node) {
+        return List.of();
+    }
+
+    /** Whether a node may leave the group permanently for this reason. If not, that fails the run. */
+    default boolean mayStop(String why) {
+        return false;
+    }
 
     /** All nodes are in the group. The times of the schedule count from now. */
     default void founded(VirtualClock clock) {}

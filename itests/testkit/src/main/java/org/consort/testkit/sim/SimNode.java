@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.GroupSettings;
@@ -20,6 +21,7 @@ import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.ConsortNode;
 import org.consort.host.security.SecurityLevel;
+import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
@@ -51,8 +53,9 @@ final class SimNode {
         ConsortNode node =
                 ConsortNode.open(NodeSettings.named(name), modules, new SimEnvironment(process, sim.disk(name)));
         GroupSettings settings = sim.plan().group(sim.schedule(), name);
-        this.group =
-                node.join(sim.wiped().contains(name) ? settings.with("found", "never") : settings, modules.recorder());
+        ModelFactory[] own = Stream.concat(Stream.of(modules.recorder()), sim.application().models(name).stream())
+                .toArray(ModelFactory[]::new);
+        this.group = node.join(sim.wiped().contains(name) ? settings.with("found", "never") : settings, own);
         modules.serve(group);
         this.known = group.self();
     }
@@ -168,7 +171,7 @@ final class SimNode {
                             || group.stateDetail().contains("must not be copied"))
                     && sim.disk(process.name()).isSpoilt()) {
                 sim.operatorWipes(this);
-            } else if (out && !leaving) {
+            } else if (out && !leaving && !sim.application().mayStop(group.stateDetail())) {
                 // An incarnation that ends like this has failed: whatever the cause, the others must not hide it.
                 sim.fail(known + " is out of the group permanently: " + group.stateDetail());
             }

@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LogApplier;
+import org.consort.host.log.ModelVersion;
 import org.consort.host.log.StateMachineLookup;
+import org.consort.host.log.VersionLevels;
 import org.consort.host.metrics.GroupCounters;
 import org.consort.host.runtime.Callbacks;
 import org.consort.host.runtime.Environment;
@@ -42,6 +45,9 @@ public final class OfflineModel {
                 Map.of("name", saved.group(), "self", head.view().oldest().id(), "state", Group.State.ACTIVE));
         Model model = factory.create(new Settings(factory.name(), Map.of()), group);
         StateMachine machine = model.machine(inert(StateMachineContext.class, Map.of("group", group)));
+        StateMachineLookup machines = new StateMachineLookup(List.of(new StateMachineLookup.Model(
+                factory.name(), Entries.hash(factory.name()), machine, ModelVersion.of(factory))));
+        check(VersionLevels.of(head).only(factory.name()), machines);
         saved.snapshot()
                 .read(in -> GroupSnapshot.read(in, (name, part) -> {
                     if (name.equals(factory.name())) {
@@ -57,13 +63,20 @@ public final class OfflineModel {
                 new Listeners(),
                 new GroupCounters(),
                 inert(LogApplier.HostEntries.class, Map.of()));
-        applier.replaceModels(() -> new StateMachineLookup(
-                List.of(new StateMachineLookup.Model(factory.name(), Entries.hash(factory.name()), machine))));
+        applier.replaceModels(() -> machines);
         applier.adoptDuplicates(ByteReader.of(head.duplicates()));
         applier.reassembler().restore(head.partials());
         applier.begin(head.view(), head.lastIndex());
         saved.replay((block, index) -> applier.deliver(block, index, head.epoch()), applier::install);
+        check(applier.levels().only(factory.name()), machines);
         return type.cast(model.api());
+    }
+
+    private static void check(VersionLevels levels, StateMachineLookup machines) throws IOException {
+        Optional<String> refusal = levels.refusal(machines.versions());
+        if (refusal.isPresent()) {
+            throw new IOException(refusal.get());
+        }
     }
 
     /** An object that has these results, by method name. Other calls have no effect: clocks stand still, and requests never complete. */

@@ -132,6 +132,7 @@ public record SavedState(
             case Entries.TALLY -> "tally";
             case Entries.STACK -> "stack";
             case Entries.BARRIER -> "barrier";
+            case Entries.VERSIONS -> "versions";
             default -> "kind-" + Entries.kind(bytes, at);
         };
     }

@@ -13,6 +13,7 @@ import org.consort.Group.Condition;
 import org.consort.Group.State;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
+import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.metrics.BlockedClock;
@@ -63,6 +64,7 @@ public final class GroupStatus {
     private volatile long epoch;
     private volatile Optional<MemberId> leader = Optional.empty();
     private volatile List<VoterId> voters = List.of();
+    private volatile List<VersionLevel> versions = List.of();
     private volatile ProtocolStack stack;
     private volatile String transport;
     private volatile Map<String, String> protocolStatistics = Map.of();
@@ -114,6 +116,7 @@ public final class GroupStatus {
                 view(),
                 leader.filter(known -> now.state() == State.ACTIVE),
                 voters,
+                versions,
                 now.conditions(),
                 hasLastCopy,
                 suspicionTimeout,
@@ -130,6 +133,14 @@ public final class GroupStatus {
 
     public void voters(List<VoterId> now) {
         voters = now;
+    }
+
+    public List<VersionLevel> versions() {
+        return versions;
+    }
+
+    public void versions(List<VersionLevel> now) {
+        versions = now;
     }
 
     /** The stack as users name it. */

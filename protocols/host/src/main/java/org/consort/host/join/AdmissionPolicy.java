@@ -108,6 +108,7 @@ public final class AdmissionPolicy implements MembershipListener {
         }
         List<String> names = request.abstractions().stream()
                 .map(text -> ModuleVersion.parse(text).name())
+                .filter(name -> !name.equals(ModuleVersion.HOST.name()))
                 .toList();
         if (!names.equals(models.names())) {
             return Optional.of("the group has the models " + models.names() + "; the joiner has " + names
@@ -117,7 +118,8 @@ public final class AdmissionPolicy implements MembershipListener {
                 .map(ModuleVersion::parse)
                 .flatMap(own -> ModuleVersion.find(own.name(), request.abstractions()).stream()
                         .flatMap(its -> its.mismatch("the joiner's model", own.wire()).stream()))
-                .findFirst();
+                .findFirst()
+                .or(() -> state.levels().refusal(ModuleVersion.byName(request.abstractions())));
     }
 
     private boolean isAlive(Member holder, JoinRequest request) {

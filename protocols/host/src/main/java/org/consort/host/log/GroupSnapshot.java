@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.context.MemberContext;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class GroupSnapshot {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshot.class);
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
     private static final int HEAD_LIMIT_BYTES = 1 << 24;
 
     /**
@@ -47,7 +48,7 @@ public final class GroupSnapshot {
      * @param stack that the group runs on
      * @param view the group's
      * @param vote how far a change of the stack has come, as bytes
-     * @param duplicates the tables that detect duplicates, and the lineage, as bytes
+     * @param duplicates the version levels, the tables that detect duplicates, and the lineage, as bytes
      * @param partials large messages that are incomplete
      */
     public record Head(
@@ -202,7 +203,7 @@ public final class GroupSnapshot {
     /** The same, and reports the name of each model that the snapshot has. */
     public static Head restore(InputStream in, StateMachineLookup models, Consumer<String> restored)
             throws IOException {
-        return read(in, (name, part) -> {
+        return read(in, head -> VersionLevels.of(head).refusal(models.versions()), (name, part) -> {
             StateMachineLookup.Model model = models.all().stream()
                     .filter(candidate -> candidate.name().equals(name))
                     .findFirst()
@@ -221,12 +222,21 @@ public final class GroupSnapshot {
 
     /** Reads a whole snapshot. */
     public static Head read(InputStream in, ModelReader reader) throws IOException {
+        return read(in, head -> Optional.empty(), reader);
+    }
+
+    private static Head read(InputStream in, Function<Head, Optional<String>> check, ModelReader reader)
+            throws IOException {
         try {
             InputStream headPart = StreamFraming.from(in);
             byte[] bytes = headPart.readNBytes(HEAD_LIMIT_BYTES);
             StreamFraming.skip(headPart);
             List<String> names = new ArrayList<>();
             Head head = readHead(ByteReader.of(bytes), in, names);
+            Optional<String> refusal = check.apply(head);
+            if (refusal.isPresent()) {
+                throw new IOException(refusal.get());
+            }
             for (String name : names) {
                 InputStream part = StreamFraming.from(in);
                 reader.read(name, part);

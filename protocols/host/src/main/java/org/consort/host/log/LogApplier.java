@@ -1,7 +1,9 @@
 package org.consort.host.log;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.consort.Delivery;
@@ -19,7 +21,9 @@ import org.consort.host.runtime.Listeners;
 import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
 import org.consort.spi.ByteReader;
+import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
+import org.consort.spi.WireVersion;
 import org.consort.spi.protocol.Block;
 
 /**
@@ -35,6 +39,9 @@ public final class LogApplier {
 
         /** A proposal of another stack, or an answer to one. The payload is borrowed. */
         void stack(ByteReader payload, Member origin, long index);
+
+        /** The version levels have risen. Throws if this node does not support them, so that it applies nothing more. */
+        void levelsRaised();
     }
 
     private final MemberId self;
@@ -49,6 +56,7 @@ public final class LogApplier {
 
     private final SubmissionIds submissionIds = new SubmissionIds();
     private final Lineage lineage = new Lineage();
+    private final VersionLevels levels = new VersionLevels();
 
     private volatile StateMachineLookup models = new StateMachineLookup(List.of());
     private Optional<View> view = Optional.empty();
@@ -113,8 +121,13 @@ public final class LogApplier {
         return lineage;
     }
 
-    /** Takes over both tables and the lineage. */
+    public VersionLevels levels() {
+        return levels;
+    }
+
+    /** Takes over the version levels, both tables and the lineage. */
     public void adoptDuplicates(ByteReader tables) {
+        levels.read(tables);
         duplicates().read(tables);
         submissionIds.read(tables);
         lineage.read(tables);
@@ -128,6 +141,7 @@ public final class LogApplier {
     /** Begins at an index of the log that the tables and models have reached already. */
     public void begin(View at, long index) {
         lastIndex = index;
+        models.levelsChanged(levels);
         enter(at);
     }
 
@@ -155,6 +169,7 @@ public final class LogApplier {
             filters[level].retain(next);
             reassemblers[level].retain(next);
         }
+        levels.retain(next);
         models.viewChanged(next);
     }
 
@@ -259,10 +274,28 @@ public final class LogApplier {
             case Entries.TALLY -> hostEntries.tally(block.slab(), payload, length, index);
             case Entries.STACK ->
                 hostEntries.stack(new ByteReader(block.slab(), payload, length), origin(block), index);
+            case Entries.VERSIONS -> versions(new ByteReader(block.slab(), payload, length), delivery);
             case Entries.BARRIER -> {
                 // Its submitter only needs to know that it was delivered.
             }
             default -> counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+        }
+    }
+
+    /** The submitter gets the reason for a refusal as the result. */
+    private void versions(ByteReader in, DeliveryTask delivery) {
+        Map<String, WireVersion> before = levels.all();
+        try {
+            in.check(delivery.isInLog(), "versions outside the log");
+            levels.apply(in, entry.sender(), view.orElseThrow())
+                    .filter(why -> entry.isLocal())
+                    .ifPresent(why -> delivery.result(done, StandardCharsets.UTF_8.encode(why)));
+        } catch (MalformedException e) {
+            counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+        }
+        if (!levels.all().equals(before)) {
+            hostEntries.levelsRaised();
+            models.levelsChanged(levels);
         }
     }
 
@@ -306,6 +339,11 @@ public final class LogApplier {
         }
         try {
             if (level == Delivery.ATOMIC) {
+                if (!model.version().allows(levels.level(model.name()), shown)) {
+                    // Members with an older version can't apply it, so nobody does.
+                    counters.add(Count.ENTRIES_UNKNOWN_TARGET);
+                    return;
+                }
                 ByteBuffer result = model.machine().apply(shown);
                 if (shown.isLocal()) {
                     delivery.result(done, result);

@@ -1,9 +1,14 @@
 package org.consort.host.log;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.consort.View;
+import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.MalformedException;
+import org.consort.spi.WireVersion;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
@@ -13,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateMachineLookup {
 
     /** One model. */
-    public record Model(String name, int target, StateMachine machine) {
+    public record Model(String name, int target, StateMachine machine, ModelVersion version) {
 
         /** Wraps what the machine has thrown, so that it ends the member. A {@link MalformedException} would otherwise pass for a bad frame. */
         IllegalStateException failure(RuntimeException e) {
@@ -36,10 +41,33 @@ public final class StateMachineLookup {
 
     private final int[] targets;
     private final Model[] byTarget;
+    private volatile Map<String, WireVersion> versions;
 
     public StateMachineLookup(List<Model> all) {
         this.byTarget = all.toArray(new Model[0]);
         this.targets = all.stream().mapToInt(Model::target).toArray();
+        this.versions = versionsOf(all);
+    }
+
+    private static Map<String, WireVersion> versionsOf(List<Model> models) {
+        Map<String, WireVersion> all = new TreeMap<>(Map.of(ModuleVersion.HOST.name(), ModuleVersion.HOST.wire()));
+        models.forEach(model -> all.put(model.name(), model.version().wire()));
+        return Collections.unmodifiableMap(all);
+    }
+
+    /** The versions of the host and of these machines, sorted by name. Any thread. */
+    public Map<String, WireVersion> versions() {
+        return versions;
+    }
+
+    void levelsChanged(VersionLevels levels) {
+        for (Model model : byTarget) {
+            try {
+                model.machine().levelChanged(Math.max(0, levels.level(model.name())));
+            } catch (RuntimeException e) {
+                throw model.failure(e);
+            }
+        }
     }
 
     public List<Model> all() {
@@ -62,9 +90,10 @@ public final class StateMachineLookup {
     }
 
     /** Another machine serves this slot's model from now on. */
-    public void replace(int slot, StateMachine machine) {
+    public void replace(int slot, StateMachine machine, ModelVersion version) {
         Model before = byTarget[slot];
-        byTarget[slot] = new Model(before.name(), before.target(), machine);
+        byTarget[slot] = new Model(before.name(), before.target(), machine, version);
+        versions = versionsOf(all());
     }
 
     public void viewChanged(View view) {

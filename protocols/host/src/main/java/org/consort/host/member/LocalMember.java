@@ -20,6 +20,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
+import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.backup.LiveBackup;
@@ -78,6 +79,7 @@ import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.update.BundleUpdates;
 import org.consort.host.update.ModelBundleUpdates;
 import org.consort.host.update.ProtocolBundleUpdate;
+import org.consort.host.update.RollingUpgrade;
 import org.consort.host.update.TransportBundleUpdate;
 import org.consort.host.wire.ForceFrame;
 import org.consort.host.wire.FrameKind;
@@ -178,6 +180,7 @@ public final class LocalMember {
     private final StackChange stackChange;
     private final ForcedStackChange forcedChange;
     private final ModelBundleUpdates modelUpdates;
+    private final RollingUpgrade upgrade;
     private final TransportBundleUpdate transportUpdate;
     private final ProtocolBundleUpdate protocolUpdate;
     private final EpochCleanup cleanup;
@@ -272,6 +275,7 @@ public final class LocalMember {
                 orderingWatchdog,
                 remainingCopies);
         modelUpdates = new ModelBundleUpdates(context, state, models, submissions);
+        upgrade = new RollingUpgrade(context, state, submissions);
         transportUpdate = new TransportBundleUpdate(context, state, membership, peers, sender, detector);
         protocolUpdate = new ProtocolBundleUpdate(context, state, membership, epochs, stackChange, transportUpdate);
         cleanup = new EpochCleanup(context, epochs, peers, paths, storage, recovery, protocolUpdate);
@@ -300,7 +304,7 @@ public final class LocalMember {
         membership.subscribe(retention);
         membership.subscribe(
                 sponsor, statistics, admission, merge, crashReports, cleanup, driver, reads, divergenceRecorder, votes);
-        membership.subscribe(direct, reporter, stackChange, heartbeats, protocolUpdate);
+        membership.subscribe(direct, upgrade, reporter, stackChange, heartbeats, protocolUpdate);
     }
 
     private void routeJoinFrames() {
@@ -422,6 +426,10 @@ public final class LocalMember {
         voterChanges.begin(remove, add, outcome);
     }
 
+    public void raiseVersionLevels(CompletableFuture<Outcome<List<VersionLevel>>> outcome) {
+        upgrade.raise(outcome);
+    }
+
     public void changeSeeds(List<String> seeds) {
         search.discovery().changeSeeds(seeds);
     }
@@ -459,7 +467,7 @@ public final class LocalMember {
         into.put("thread.silent.ms", String.valueOf(threadSilence().toMillis()));
         into.put("epochs.retired", String.valueOf(epochs.retired()));
         into.put("wire.protocols", String.join(" ", context.group().protocolVersions()));
-        into.put("wire.models", String.join(" ", models.versions()));
+        into.put("wire.models", String.join(" ", owner.models().versions()));
         into.put("recent.log.bytes", String.valueOf(retention.heldBytes()));
         into.put("transfers.serving", String.valueOf(sponsor.transfers()));
         storage.describe(into);
@@ -653,6 +661,7 @@ public final class LocalMember {
                 merge.tick(now);
                 votes.tick();
                 voterChanges.tick(now);
+                upgrade.tick();
                 cleanup.tick();
                 protocolUpdate.tick(now);
                 transportUpdate.tick();
@@ -832,6 +841,11 @@ public final class LocalMember {
         @Override
         public void stack(ByteReader payload, Member origin, long index) {
             stackChange.entry(payload, origin, index);
+        }
+
+        @Override
+        public void levelsRaised() {
+            upgrade.levelsRaised();
         }
 
         @Override

@@ -86,6 +86,7 @@ public final class Membership {
         state.stack().factory().validate(state.stack().settings(), view);
         LOG.info("group={} member={} founds line={}", context.name(), context.self(), Long.toHexString(line));
         applier.lineage().found(view);
+        applier.levels().found(applier.models().versions());
         applier.begin(view, index);
         start(view, 1, Arrival.FOUNDED);
     }

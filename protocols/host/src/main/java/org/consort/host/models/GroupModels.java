@@ -70,6 +70,10 @@ public final class GroupModels {
         return slots.stream().filter(slot -> slot.isOf(present)).findFirst();
     }
 
+    ModelSlot slot(int number) {
+        return slots.get(number);
+    }
+
     /** The slot of a model. */
     public Optional<ModelSlot> slot(String name) {
         return slots.stream().filter(slot -> slot.name().equals(name)).findFirst();
@@ -90,7 +94,7 @@ public final class GroupModels {
             StateMachineContext context = contexts.apply(slot.number(), slot.target());
             StateMachine machine =
                     slot.model().map(model -> model.machine(context)).orElseGet(() -> new ModelStandIn(() -> {}));
-            machines.add(new StateMachineLookup.Model(slot.name(), slot.target(), machine));
+            machines.add(new StateMachineLookup.Model(slot.name(), slot.target(), machine, slot.version()));
         }
         return new StateMachineLookup(machines);
     }

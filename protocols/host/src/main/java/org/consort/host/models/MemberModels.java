@@ -1,13 +1,18 @@
 package org.consort.host.models;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Outcome;
 import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
 import org.consort.host.log.GroupSnapshot;
 import org.consort.host.log.LogApplier;
 import org.consort.host.log.StateMachineLookup;
@@ -15,6 +20,7 @@ import org.consort.host.ordering.LinearizableReads;
 import org.consort.host.ordering.VoteAnswers;
 import org.consort.host.runtime.TimerQueue;
 import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.wire.ModuleVersion;
 
 /** The models of one incarnation of the member: creates their state machines and contexts, and runs their timers. Group's thread. */
 public final class MemberModels {
@@ -100,9 +106,10 @@ public final class MemberModels {
         return models.names();
     }
 
-    /** Names and wire versions, in the form of {@link org.consort.host.wire.ModuleVersion}. */
+    /** Names and wire versions of the models and the host, in the form of {@link ModuleVersion}. */
     public List<String> versions() {
-        return models.versions();
+        return Stream.concat(models.versions().stream(), Stream.of(ModuleVersion.HOST.toString()))
+                .toList();
     }
 
     /** Creates the context for the state machine that serves this slot from now on. */
@@ -115,6 +122,23 @@ public final class MemberModels {
     /** The context of the state machine that serves this slot. */
     public ModelContext context(int slot) {
         return Objects.requireNonNull(contexts.get(slot));
+    }
+
+    /** Why the group's version level does not allow this submission; empty if it does. Any thread. */
+    Optional<Outcome.NotExecuted<?>> levelRefusal(int slot, ByteBuffer payload) {
+        Phase phase = context.phase();
+        if (phase == Phase.JOINING) {
+            // The level is not known yet, and the queue may open at any moment.
+            return Optional.of(
+                    new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet"));
+        }
+        ModelSlot model = models.slot(slot);
+        return phase == Phase.OVER || model.version().allows(applier.levels().level(model.name()), payload)
+                ? Optional.empty()
+                : Optional.of(new Outcome.NotExecuted<>(
+                        Outcome.Reason.REFUSED,
+                        "the group's version level does not allow this operation of model '" + model.name()
+                                + "' yet: upgrade all nodes, then run 'consort versions raise'"));
     }
 
     long appliedIndex() {

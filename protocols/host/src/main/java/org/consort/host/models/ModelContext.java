@@ -84,6 +84,9 @@ public final class ModelContext implements StateMachineContext {
         try {
             Optional<Outcome.NotExecuted<?>> refused = refusal;
             if (refused.isEmpty()) {
+                refused = models.levelRefusal(slot, payload);
+            }
+            if (refused.isEmpty()) {
                 return submissions.submit(Entries.MESSAGE, target, payload, level);
             }
             CompletableFuture<Outcome<ByteBuffer>> failed = future();
@@ -99,9 +102,11 @@ public final class ModelContext implements StateMachineContext {
         ByteBuffer copy = ByteBuffer.allocate(payload.remaining())
                 .put(payload.duplicate())
                 .flip();
+        boolean awaitsLevel = context.phase() == Phase.MEMBER
+                && models.levelRefusal(slot, copy).isPresent();
         var unused = submit(copy, Delivery.ATOMIC).thenAccept(outcome -> {
             if (outcome instanceof Outcome.NotExecuted<?> refused
-                    && refused.reason().isRetryable()) {
+                    && (awaitsLevel || refused.reason().isRetryable())) {
                 // A member that has ended drops the task.
                 context.environment()
                         .after(

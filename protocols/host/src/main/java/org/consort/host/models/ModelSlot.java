@@ -6,7 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.host.log.ModelVersion;
 import org.consort.host.wire.Entries;
+import org.consort.host.wire.ModuleVersion;
 import org.consort.spi.Settings;
 import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
@@ -20,7 +22,7 @@ public final class ModelSlot {
     private final int number;
     private final Settings settings;
     private final Group group;
-    private WireVersion wireVersion;
+    private volatile ModelVersion version;
     private final Optional<ModelProxy> proxy;
     private Optional<ModelFactory> factory;
     private Optional<Model> model;
@@ -38,7 +40,10 @@ public final class ModelSlot {
         this.type = factory.type();
         this.settings = settings;
         this.group = group;
-        this.wireVersion = factory.wire();
+        this.version = ModelVersion.of(factory);
+        if (name.equals(ModuleVersion.HOST.name())) {
+            throw new IllegalArgumentException("the name '" + name + "' is reserved: give the model another one");
+        }
         Model made = factory.create(settings, group);
         made.attach(shared);
         this.factory = Optional.of(factory);
@@ -48,8 +53,12 @@ public final class ModelSlot {
     }
 
     /** The wire version of the installed version of the model, or of the last one if there is none now. */
-    public synchronized WireVersion wireVersion() {
-        return wireVersion;
+    public WireVersion wireVersion() {
+        return version.wire();
+    }
+
+    public ModelVersion version() {
+        return version;
     }
 
     public String name() {
@@ -94,6 +103,7 @@ public final class ModelSlot {
         Optional<Map<String, Object>> results = model.map(Model::detach);
         proxy.ifPresent(p -> results.ifPresent(r -> p.leave(refusal, r)));
         factory = Optional.empty();
+        version = ModelVersion.absent(wireVersion());
         model = Optional.empty();
     }
 
@@ -107,7 +117,7 @@ public final class ModelSlot {
         made.attach(shared);
         factory = Optional.of(next);
         model = Optional.of(made);
-        wireVersion = next.wire();
+        version = ModelVersion.of(next);
         proxy.ifPresent(p -> p.enter(made.api()));
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.View;
 import org.consort.host.log.LogEntry;
+import org.consort.host.log.ModelVersion;
 import org.consort.host.runtime.InvariantViolation;
 import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
@@ -24,13 +25,14 @@ public final class ModelStandIn implements StateMachine {
 
     /** An event for the machine, from the log or from another member. */
     private interface Event {
-        void to(StateMachine machine);
+        void to(StateMachine machine, ModelVersion version);
     }
 
     private final Runnable overflow;
     private final List<Event> events = new ArrayList<>();
     private long bytes;
     private boolean full;
+    private int replayedLevel;
 
     /** @param overflow called once, if more arrives than can be buffered: then the next machine can't catch up any more */
     public ModelStandIn(Runnable overflow) {
@@ -64,19 +66,31 @@ public final class ModelStandIn implements StateMachine {
         long index = entry.index();
         InvariantViolation.check(!entry.isLocal(), "this member's entry %d of %d arrived late", index, index);
         LogEntry copy = copy(entry, false);
-        keep(entry.length(), machine -> machine.apply(copy));
+        keep(entry.length(), (machine, version) -> {
+            if (version.allows(replayedLevel, copy)) {
+                machine.apply(copy);
+            }
+        });
         return NOTHING;
     }
 
     @Override
     public void receive(Entry entry) {
         LogEntry copy = copy(entry, entry.isLocal());
-        keep(entry.length(), machine -> machine.receive(copy));
+        keep(entry.length(), (machine, version) -> machine.receive(copy));
     }
 
     @Override
     public void viewChanged(View view) {
-        keep((long) EVENT_BYTES * view.size(), machine -> machine.viewChanged(view));
+        keep((long) EVENT_BYTES * view.size(), (machine, version) -> machine.viewChanged(view));
+    }
+
+    @Override
+    public void levelChanged(int level) {
+        keep(0, (machine, version) -> {
+            replayedLevel = level;
+            machine.levelChanged(level);
+        });
     }
 
     @Override
@@ -84,12 +98,12 @@ public final class ModelStandIn implements StateMachine {
         long size = tally.answers().values().stream()
                 .mapToLong(ByteBuffer::remaining)
                 .sum();
-        keep(size, machine -> machine.tallied(tally, index));
+        keep(size, (machine, version) -> machine.tallied(tally, index));
     }
 
     /** Passes everything that was buffered to the machine, in order. */
-    public void replay(StateMachine machine) {
-        events.forEach(event -> event.to(machine));
+    public void replay(StateMachine machine, ModelVersion version) {
+        events.forEach(event -> event.to(machine, version));
         events.clear();
         bytes = 0;
     }

@@ -26,6 +26,7 @@ import org.consort.host.log.LogApplier;
 import org.consort.host.log.Reassembler;
 import org.consort.host.log.StateMachineLookup;
 import org.consort.host.log.SubmissionIds;
+import org.consort.host.log.VersionLevels;
 import org.consort.host.metrics.GroupCounters.Count;
 import org.consort.host.modules.MissingProtocol;
 import org.consort.host.network.NetworkPath;
@@ -117,6 +118,10 @@ public final class GroupState implements GroupSnapshot.Source {
         return applier.lineage();
     }
 
+    public VersionLevels levels() {
+        return applier.levels();
+    }
+
     public StateMachineLookup machines() {
         return applier.models();
     }
@@ -142,7 +147,8 @@ public final class GroupState implements GroupSnapshot.Source {
                 .filter(model -> model.name().equals(name))
                 .findFirst()
                 .flatMap(model -> model.machine().partialSnapshot(parts))
-                .map(part -> GroupSnapshot.of(head(new SubmissionIds(), List.of()), Map.of(name, part)));
+                .map(part -> GroupSnapshot.of(
+                        head(levels().only(name), new SubmissionIds(), List.of()), Map.of(name, part)));
     }
 
     /** Describes the state of this member. */
@@ -178,11 +184,13 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** The present state without that of the models. */
     GroupSnapshot.Head head() {
-        return head(applier.submissionIds(), applier.reassembler().partials());
+        return head(levels(), applier.submissionIds(), applier.reassembler().partials());
     }
 
-    private GroupSnapshot.Head head(SubmissionIds submissionIds, List<Reassembler.Partial> partials) {
+    private GroupSnapshot.Head head(
+            VersionLevels levels, SubmissionIds submissionIds, List<Reassembler.Partial> partials) {
         ByteWriter duplicates = new ByteWriter();
+        levels.write(duplicates);
         applier.duplicates().write(duplicates);
         submissionIds.write(duplicates);
         lineage().write(duplicates);
@@ -347,7 +355,8 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /** Takes over what a snapshot has besides the models' states. Returns the reason if it can't. */
     public Optional<String> adopt(GroupSnapshot.Head head) {
-        Optional<String> missing = adoptStack(head.stack());
+        Optional<String> missing =
+                VersionLevels.of(head).refusal(machines().versions()).or(() -> adoptStack(head.stack()));
         if (missing.isPresent()) {
             return missing;
         }

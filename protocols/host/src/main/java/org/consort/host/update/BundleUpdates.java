@@ -203,8 +203,12 @@ public final class BundleUpdates {
                     factory.name());
             return CompletableFuture.completedFuture(false);
         }
-        Optional<String> clash = new ModuleVersion(factory.name(), factory.wire())
-                .mismatch("model", slot.get().wireVersion());
+        ModuleVersion next = new ModuleVersion(factory.name(), factory.wire());
+        Optional<String> clash = next.mismatch("model", slot.get().wireVersion())
+                .or(() -> status.versions().stream()
+                        .filter(each -> each.module().equals(next.name()))
+                        .findFirst()
+                        .flatMap(each -> next.below(each.level())));
         if (clash.isPresent()) {
             LOG.error("CONSORT-H605 group={} {}", host.asked().name(), clash.get());
             running.get()

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Delivery;
 import org.consort.Outcome;
-import org.consort.View;
 import org.consort.host.context.MemberContext;
 import org.consort.host.context.MemberContext.End;
 import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.log.ModelVersion;
 import org.consort.host.models.MemberModels;
 import org.consort.host.models.ModelContext;
 import org.consort.host.models.ModelSlot;
@@ -52,9 +52,6 @@ public final class ModelBundleUpdates {
 
         @Nullable
         StateMachine old;
-
-        @Nullable
-        View view;
 
         @Nullable
         ModelStandIn standIn;
@@ -171,10 +168,11 @@ public final class ModelBundleUpdates {
         ModelStandIn standIn = new ModelStandIn(
                 () -> context.execute(() -> eject(update, "too many entries arrived for it in the meantime")));
         update.old = machine;
-        update.view = state.view();
+        standIn.levelChanged(Math.max(0, state.levels().level(update.slot.name())));
+        standIn.viewChanged(state.view());
         update.index = state.lastIndex();
         update.standIn = standIn;
-        state.machines().replace(update.slot.number(), standIn);
+        state.machines().replace(update.slot.number(), standIn, ModelVersion.absent(update.slot.wireVersion()));
         models.timers().clear(update.slot.number());
         context.executors().transfer().execute(() -> {
             Optional<String> failure = write(snapshot, update);
@@ -259,10 +257,16 @@ public final class ModelBundleUpdates {
         if (standIn.isFull()) {
             return;
         }
+        state.machines().replace(update.slot.number(), machine, update.slot.version());
+        // The level may have risen since the bundle was accepted.
+        Optional<String> tooOld = state.levels().refusal(state.machines().versions());
+        if (tooOld.isPresent()) {
+            LOG.error("CONSORT-H605 group={} {}", context.name(), tooOld.get());
+            context.finish(End.FAILED, tooOld.get());
+            return;
+        }
         context(update).refuse(Optional.empty());
-        machine.viewChanged(Objects.requireNonNull(update.view));
-        standIn.replay(machine);
-        state.machines().replace(update.slot.number(), machine);
+        standIn.replay(machine, update.slot.version());
         forget(update);
         update.slot.serve();
         LOG.info(

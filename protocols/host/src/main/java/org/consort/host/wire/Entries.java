@@ -21,6 +21,8 @@ public final class Entries {
     public static final int STACK = 4;
     /** No content: when it is delivered, its member has everything that was acknowledged before it was submitted. */
     public static final int BARRIER = 5;
+    /** The versions that a member supports, or a request to raise the version levels. */
+    public static final int VERSIONS = 6;
 
     /** Bytes before an entry's payload. */
     public static final int HEADER = 4 + 1 + 4 + 8;

@@ -1,0 +1,14 @@
+package org.consort;
+
+/**
+ * Which operations of a module a group may use. A level is the minor number of a wire version. See {@link Group#raiseVersionLevels}.
+ *
+ * @param module the name of a model, or {@code host}
+ * @param level the group's level, or {@link #NONE}
+ * @param installed the highest level that this node supports
+ */
+public record VersionLevel(String module, int level, int installed) {
+
+    /** The level of a model that was installed after the group was founded. It accepts no entries until the levels are raised. */
+    public static final int NONE = -1;
+}

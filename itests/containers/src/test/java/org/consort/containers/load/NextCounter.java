@@ -1,0 +1,29 @@
+package org.consort.containers.load;
+
+import java.nio.ByteBuffer;
+import org.consort.spi.ByteReader;
+import org.consort.spi.WireVersion;
+
+/** The second build of {@link Counter}. It adds {@code counter:negate}, which the first build would skip. */
+public final class NextCounter extends Counter {
+    private static final byte NEGATE = 1;
+
+    public String negate() {
+        return submit(NEGATE);
+    }
+
+    @Override
+    long execute(byte operation, long before) {
+        return operation == NEGATE ? -before : super.execute(operation, before);
+    }
+
+    @Override
+    public WireVersion wire() {
+        return new WireVersion(1, 1);
+    }
+
+    @Override
+    public int requiredLevel(ByteBuffer payload) {
+        return ByteReader.of(payload).getByte() == NEGATE ? 1 : 0;
+    }
+}

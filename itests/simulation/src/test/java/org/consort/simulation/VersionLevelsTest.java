@@ -1,0 +1,311 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.View;
+import org.consort.host.ConsortNode;
+import org.consort.quorum.QuorumFactory;
+import org.consort.simulation.VersionedModel.Flaw;
+import org.consort.spi.model.ModelFactory;
+import org.consort.testkit.sim.Application;
+import org.consort.testkit.sim.ClusterSim;
+import org.consort.testkit.sim.Schedule;
+import org.consort.testkit.sim.SeededRandom;
+import org.consort.testkit.sim.Seeds;
+import org.consort.testkit.sim.SimResult;
+import org.consort.testkit.sim.Trace;
+import org.consort.testkit.sim.VirtualClock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Durable nodes run different builds of a model. All that apply an entry have the same state after it. */
+class VersionLevelsTest {
+
+    private static final List<String> NODES = List.of("a", "b", "c");
+    private static final int ABSENT = -1;
+    private static final String TOO_OLD = "version level of 'versioned' is 1, but this node supports only 0";
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Seeds.scaled(6, 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void upgrades_and_rollbacks_race_with_the_operator(long seed) {
+        random(seed, Flaw.NONE).run();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void a_planted_bug_is_found(Flaw flaw) {
+        String found = assertThrows(AssertionError.class, random(1, flaw)::run).getMessage();
+        assertTrue(found.contains("the states differ"), found);
+    }
+
+    private static Story random(long seed, Flaw flaw) {
+        SeededRandom random = new SeededRandom(seed);
+        Story story = new Story(seed, 0, flaw);
+        for (int step = 0; step < 24; step++) {
+            String node = random.pick(NODES);
+            int minor = 1 + step / 12 - (random.chance(0.2) ? 1 : 0);
+            if (random.chance(0.3)) {
+                story.restart(node, minor);
+            } else {
+                story.remove(node)
+                        .tryToRaise(random.pick(NODES))
+                        .pause(random.below(60))
+                        .add(node, minor);
+            }
+            story.pause(random.below(10)).tryToRaise(random.pick(NODES)).pause(random.below(500));
+        }
+        return story.restartAll(2)
+                .raise("a", "level=2")
+                .submit("a", 2, "Done")
+                .submit("b", 2, "Done")
+                .submit("c", 2, "Done");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void the_level_waits_for_all_voters_and_then_keeps_old_nodes_out(long seed) {
+        new Story(seed, 0, Flaw.NONE)
+                .update("a", 1)
+                .restart("b", 1)
+                .settle()
+                .submit("a", 1, "consort versions raise")
+                .raise("a", "c does not support level 1")
+                .raise("c", "c does not support level 1")
+                .restart("c", 1, 2_000)
+                .pause(1_000)
+                .raise("a", "voter c is missing")
+                .settle()
+                .update("b", 0)
+                .raise("a", "b does not support level 1")
+                .update("b", 1)
+                .submit("a", 1, "consort versions raise")
+                .raise("a", "level=1")
+                .submit("c", 1, "Done")
+                .settle()
+                .update("b", 0)
+                .settle()
+                .says("b", TOO_OLD)
+                .add("b", 1)
+                .settle()
+                .submit("b", 1, "Done")
+                .restart("c", 0)
+                .settle()
+                .says("c", TOO_OLD)
+                .restartAll(0)
+                .says("a", TOO_OLD)
+                .restartAll(1)
+                .submit("a", 1, "Done")
+                .run();
+    }
+
+    @Test
+    void a_model_that_is_replaced_while_the_level_rises_follows_it_or_stops() {
+        new Story(1, 0, Flaw.NONE)
+                .restartAll(1)
+                .remove("b")
+                .remove("c")
+                .pause(500)
+                .raise("a", "level=1")
+                .add("b", 1)
+                .add("c", 0)
+                .settle()
+                .submit("b", 1, "Done")
+                .says("c", TOO_OLD)
+                .restart("c", 1)
+                .settle()
+                .run();
+    }
+
+    @Test
+    void a_model_that_is_added_to_a_stopped_group_waits_until_all_have_it() {
+        new Story(1, ABSENT, Flaw.NONE)
+                .restart("a", 0)
+                .restart("b", 0)
+                .restart("c", ABSENT)
+                .settle()
+                .submit("a", 0, "consort versions raise")
+                .raise("a", "REFUSED")
+                .restartAll(0)
+                .raise("a", "module=versioned, level=0")
+                .submit("c", 0, "Done")
+                .restartAll(ABSENT)
+                .says("a", "model 'versioned', which this node does not have")
+                .restartAll(0)
+                .run();
+    }
+
+    /** Steps in virtual time, under load and with all of the simulator's checkers. With an odd seed, a restart replays the whole epoch. */
+    private static final class Story implements Application {
+
+        private record Step(long atMillis, Runnable action) {}
+
+        private final long seed;
+        private final Flaw flaw;
+        private final List<Step> steps = new ArrayList<>();
+        private final List<String> problems = new ArrayList<>();
+        private final Map<String, Integer> builds = new HashMap<>();
+        private final Map<String, VersionedModel> models = new HashMap<>();
+        private final Map<String, Process> processes = new HashMap<>();
+        private final Map<Long, Long> states = new HashMap<>();
+        private long nowMillis = 300;
+
+        Story(long seed, int minor, Flaw flaw) {
+            this.seed = seed;
+            this.flaw = flaw;
+            NODES.forEach(node -> builds.put(node, minor));
+        }
+
+        Story pause(long millis) {
+            nowMillis += millis;
+            return this;
+        }
+
+        Story settle() {
+            return pause(3_000);
+        }
+
+        private Story then(Runnable action) {
+            steps.add(new Step(nowMillis, action));
+            return pause(1);
+        }
+
+        private Group group(String node) {
+            return processes.get(node).group();
+        }
+
+        Story restart(String node, int minor) {
+            return restart(node, minor, 5);
+        }
+
+        Story restart(String node, int minor, long downMillis) {
+            return then(() -> {
+                builds.put(node, minor);
+                processes.get(node).kill(downMillis);
+            });
+        }
+
+        Story restartAll(int minor) {
+            NODES.forEach(node -> restart(node, minor));
+            return settle();
+        }
+
+        Story remove(String node) {
+            return then(() -> ConsortNode.moduleRemoving(group(node), models.get(node)));
+        }
+
+        Story add(String node, int minor) {
+            return then(() -> {
+                builds.put(node, minor);
+                var unused = ConsortNode.moduleAdded(group(node), models(node).get(0));
+            });
+        }
+
+        Story update(String node, int minor) {
+            return remove(node).pause(100).add(node, minor).pause(300);
+        }
+
+        Story tryToRaise(String node) {
+            return then(() -> group(node).raiseVersionLevels());
+        }
+
+        Story raise(String node, String answer) {
+            return expect(answer, () -> Outcome.of(group(node).raiseVersionLevels()));
+        }
+
+        Story submit(String node, int operation, String answer) {
+            return expect(answer, () -> models.get(node).submit(operation));
+        }
+
+        Story says(String node, String why) {
+            return expect(
+                    why, () -> CompletableFuture.completedFuture(group(node).stateDetail()));
+        }
+
+        private Story expect(String part, Supplier<CompletableFuture<?>> request) {
+            AtomicReference<Object> answer = new AtomicReference<>("no answer");
+            long atMillis = nowMillis;
+            return then(() -> request.get().thenAccept(answer::set)).pause(300).then(() -> {
+                if (!answer.toString().contains(part)) {
+                    problems.add("at " + atMillis + " ms, expected " + part + ", but got " + answer);
+                }
+            });
+        }
+
+        @Override
+        public List<ModelFactory> models(String node) {
+            models.put(node, new VersionedModel(builds.get(node), flaw, (index, hash) -> {
+                if (!states.computeIfAbsent(index, first -> hash).equals(hash) && problems.isEmpty()) {
+                    problems.add("the states differ at index " + index);
+                }
+            }));
+            return builds.get(node) == ABSENT ? List.of() : List.of(models.get(node));
+        }
+
+        @Override
+        public boolean mayStop(String why) {
+            return why.contains("version level") || why.contains("which this node does not have");
+        }
+
+        @Override
+        public void started(Process process) {
+            processes.put(process.name(), process);
+            write(process, 0);
+        }
+
+        private void write(Process process, int count) {
+            VersionedModel model = models.get(process.name());
+            if (model.hasStarted()) {
+                var unused = model.submit(count % 3);
+                model.smuggle(count % 4 == 0 ? new byte[0] : new byte[] {(byte) (count % 4)});
+            }
+            if (!steps.isEmpty()) {
+                process.after(50, () -> write(process, count + 1));
+            }
+        }
+
+        @Override
+        public void founded(VirtualClock clock) {
+            steps.forEach(step -> clock.after(step.atMillis() * VirtualClock.MILLI, () -> {
+                steps.remove(step);
+                step.action().run();
+            }));
+        }
+
+        void run() {
+            ClusterSim.Plan plan = new ClusterSim.Plan(
+                    List.of(new QuorumFactory()),
+                    List.of(),
+                    seed % 2 == 0 ? Map.of("storage.log.bytes", "4096", "storage.segment.bytes", "4096") : Map.of(),
+                    Optional.of(left -> false),
+                    true);
+            Schedule schedule = Schedule.quiet(seed, NODES.size())
+                    .policy(View.Policy.STATIC)
+                    .settings(Map.of("storage", "durable", "election.timeout.ms", "150"))
+                    .load(new Schedule.Load(nowMillis, 100_000, 100, 1));
+            SimResult result = ClusterSim.runOnce(plan, schedule, Trace.none(), this);
+            assertEquals(List.of(), problems, "seed " + seed);
+            result.orThrow("VersionLevelsTest");
+            assertEquals(List.of(), steps, "steps that did not run");
+        }
+    }
+}

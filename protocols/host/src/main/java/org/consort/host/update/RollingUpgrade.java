@@ -1,0 +1,160 @@
+package org.consort.host.update;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.consort.Delivery;
+import org.consort.Member;
+import org.consort.Outcome;
+import org.consort.VersionLevel;
+import org.consort.View;
+import org.consort.host.context.MemberContext;
+import org.consort.host.context.MemberContext.Phase;
+import org.consort.host.context.MembershipListener;
+import org.consort.host.log.VersionLevels;
+import org.consort.host.log.VersionLevels.Announcement;
+import org.consort.host.state.GroupState;
+import org.consort.host.submission.SubmissionQueue;
+import org.consort.host.wire.Entries;
+import org.consort.spi.ByteWriter;
+import org.consort.spi.WireVersion;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Announces this member's versions if they differ from the group's {@link VersionLevels}, and submits an operator's request to raise those. Group's thread. */
+public final class RollingUpgrade implements MembershipListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RollingUpgrade.class);
+
+    private final MemberContext context;
+    private final GroupState state;
+    private final SubmissionQueue submissions;
+    private Map<String, WireVersion> installed = Map.of();
+    private volatile boolean mustRepeat;
+
+    public RollingUpgrade(MemberContext context, GroupState state, SubmissionQueue submissions) {
+        this.context = context;
+        this.state = state;
+        this.submissions = submissions;
+    }
+
+    @Override
+    public void joined(View view, Arrival how) {
+        installed = state.machines().versions();
+        publish();
+        announceIfAhead();
+    }
+
+    @Override
+    public void viewInstalled(View view, View before, List<String> lost) {
+        // A new member may be an operator.
+        announceIfAhead();
+    }
+
+    /** Called at every tick of a member. Notices the update of a bundle. */
+    public void tick() {
+        if (mustRepeat || !installed.equals(state.machines().versions())) {
+            installed = state.machines().versions();
+            publish();
+            announce();
+        }
+    }
+
+    private void announceIfAhead() {
+        if (!installed.equals(state.levels().all())) {
+            announce();
+        }
+    }
+
+    private void announce() {
+        mustRepeat = false;
+        List<String> operators = state.view().members().stream()
+                .map(Member::name)
+                .filter(context.security()::mayChange)
+                .toList();
+        var unused = submit(new Announcement(installed, operators).entry()).thenAccept(outcome -> {
+            if (!(outcome instanceof Outcome.Done)) {
+                mustRepeat = true;
+            }
+        });
+    }
+
+    /** See {@link org.consort.Group#raiseVersionLevels}. */
+    public void raise(CompletableFuture<Outcome<List<VersionLevel>>> outcome) {
+        Optional<Outcome<List<VersionLevel>>> refusal = refusal();
+        if (refusal.isPresent()) {
+            context.executors().callbacks().execute(() -> outcome.complete(refusal.get()));
+            return;
+        }
+        tick();
+        var unused = submit(VersionLevels.raiseEntry(state.view()))
+                .thenAccept(
+                        result -> context.executors().callbacks().complete(() -> outcome.complete(outcomeOf(result))));
+    }
+
+    private Optional<Outcome<List<VersionLevel>>> refusal() {
+        String self = context.self().name();
+        if (context.phase() != Phase.MEMBER
+                || state.isDurable() && state.voters().ids().isEmpty()) {
+            return Optional.of(new Outcome.NotExecuted<>(
+                    Outcome.Reason.NOT_A_MEMBER,
+                    "this node has not joined the group yet: "
+                            + context.status().stateDetail()));
+        }
+        if (!context.security().mayChange(self)) {
+            return Optional.of(refused(context.security().onlyOperators(self)));
+        }
+        return state.voters().ids().stream()
+                .filter(voter -> voter.memberOf(state.view()).isEmpty())
+                .findFirst()
+                .map(voter -> "voter " + voter.name()
+                        + " is missing, so its version is unknown: start it, or remove it with 'consort voters'")
+                .or(() -> state.missingModel().map(why -> why + "; try again"))
+                .map(RollingUpgrade::refused);
+    }
+
+    private Outcome<List<VersionLevel>> outcomeOf(Outcome<ByteBuffer> result) {
+        if (!(result instanceof Outcome.Done<ByteBuffer> done)) {
+            return ((Outcome.Failure<ByteBuffer>) result).asFailure();
+        }
+        return done.value().hasRemaining()
+                ? refused(StandardCharsets.UTF_8.decode(done.value()).toString())
+                : new Outcome.Done<>(done.receipt(), context.status().versions());
+    }
+
+    private static Outcome<List<VersionLevel>> refused(String why) {
+        return new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, why);
+    }
+
+    private CompletableFuture<Outcome<ByteBuffer>> submit(ByteWriter entry) {
+        return submissions.submit(Entries.VERSIONS, Entries.MESSAGE_TARGET, entry.buffer(), Delivery.ATOMIC);
+    }
+
+    /** See {@link org.consort.host.log.LogApplier.HostEntries#levelsRaised}. */
+    public void levelsRaised() {
+        state.levels().refusal(state.machines().versions()).ifPresent(why -> {
+            throw new IllegalStateException(why);
+        });
+        LOG.info(
+                "group={} version.levels={}",
+                context.name(),
+                new TreeMap<>(state.levels().all()));
+        if (context.phase() == Phase.MEMBER) {
+            publish();
+        }
+    }
+
+    private void publish() {
+        context.status()
+                .versions(installed.entrySet().stream()
+                        .map(each -> new VersionLevel(
+                                each.getKey(),
+                                state.levels().level(each.getKey()),
+                                each.getValue().minor()))
+                        .toList());
+    }
+}
