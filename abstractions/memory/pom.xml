@@ -17,11 +17,9 @@
       <groupId>org.consort</groupId>
       <artifactId>consort-api</artifactId>
     </dependency>
-    <!-- Nobody else needs it: bnd copies it into the jar, see below. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-models</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.osgi</groupId>
@@ -43,35 +41,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Copies that an earlier build made would hide what they are copies of from the compiler. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>copies</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}/org/consort/models</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
-        <configuration>
-          <bnd><![CDATA[
--conditionalpackage: org.consort.models
-]]></bnd>
-        </configuration>
       </plugin>
     </plugins>
   </build>

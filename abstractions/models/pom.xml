@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-models</artifactId>
   <name>Consort :: Models</name>
-  <description>Code that all models share; each model includes a copy in its bundle</description>
+  <description>Code that all models share</description>
 
   <dependencies>
     <dependency>
@@ -29,6 +29,11 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
+        <configuration>
+          <bnd><![CDATA[
+-exportcontents: org.consort.models.*;version=0.1.0;-noimport:=true
+]]></bnd>
+        </configuration>
       </plugin>
     </plugins>
   </build>

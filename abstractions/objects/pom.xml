@@ -28,11 +28,9 @@
       <artifactId>consort-database</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- bnd copies its encoding into the jar, see below. -->
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-models</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -127,35 +125,8 @@
         <artifactId>bnd-baseline-maven-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- Copies that an earlier build made would hide what they are copies of from the compiler. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>copies</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}/org/consort/models</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
-        <configuration>
-          <bnd><![CDATA[
--conditionalpackage: org.consort.models, org.consort.models.encoding
-]]></bnd>
-        </configuration>
       </plugin>
     </plugins>
   </build>

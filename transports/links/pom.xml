@@ -10,7 +10,7 @@
   </parent>
   <artifactId>consort-links</artifactId>
   <name>Consort :: Links</name>
-  <description>What a transport is beside its technology, as a part that each takes along in its bundle</description>
+  <description>Code that all transports share: links, handshakes and evidence of crashes</description>
 
   <dependencies>
     <dependency>
@@ -38,6 +38,11 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
+        <configuration>
+          <bnd><![CDATA[
+-exportcontents: org.consort.links.*;version=0.1.0;-noimport:=true
+]]></bnd>
+        </configuration>
       </plugin>
     </plugins>
   </build>

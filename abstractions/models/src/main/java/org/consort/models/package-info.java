@@ -1,5 +1,5 @@
 /**
- * Code that all models share. Each model includes a copy of this package in its bundle, so the package is not exported (ADR 43).
+ * Code that all models share. It is not a supported API (ADR 43).
  *
  * <p>Read {@link org.consort.models.ModelStateMachine} first.
  */

@@ -34,7 +34,7 @@ record Module(String path, Path folder) {
     /** Its doctor greets seeds as a member does, at the group's security level, and its offline tools read logs. */
     private static final String LAUNCHER = "distribution/launcher";
 
-    /** Parts that modules of the same layer take along, as copies in their own bundles. */
+    /** Libraries for the modules of the same layer. */
     private static final Set<String> PARTS = Set.of("protocols/views", "transports/links", "abstractions/models");
 
     /** True for the modules that are deterministic machines: protocols, the host excepted, and abstractions. */
@@ -45,6 +45,11 @@ record Module(String path, Path folder) {
     /** True for the modules that implement a layer behind the API: nobody compiles against them. */
     boolean isImplementation() {
         return path.startsWith("protocols/") || path.startsWith("transports/") || isModel();
+    }
+
+    /** True for the libraries that are bundles of their own (ADR 59). */
+    boolean isSharedBundle() {
+        return path.equals("transports/links") || path.equals("abstractions/models");
     }
 
     private boolean isModel() {

@@ -135,7 +135,8 @@ class StructureTest {
 
     @Test
     void implementations_export_no_package() {
-        List<Module> implementations = Repository.modules(Module::isImplementation);
+        List<Module> implementations =
+                Repository.modules(module -> module.isImplementation() && !module.isSharedBundle());
 
         assertFalse(implementations.isEmpty(), "no implementation found");
         for (Module module : implementations) {
@@ -146,10 +147,10 @@ class StructureTest {
     }
 
     @Test
-    void implementations_import_of_ours_only_what_the_api_exports() {
+    void implementations_import_of_ours_only_the_api_and_the_shared_libraries() {
         Set<String> exported = new TreeSet<>();
         Set<String> imported = new TreeSet<>();
-        for (Module api : Repository.modules(module -> module.path().equals(Module.API))) {
+        for (Module api : Repository.modules(module -> module.path().equals(Module.API) || module.isSharedBundle())) {
             exported.addAll(packages(api, "Export-Package"));
         }
         for (Module module : Repository.modules(Module::isImplementation)) {

@@ -1,6 +1,6 @@
 /**
  * The part that all transports have in common: when to dial which member, which links a group has, what proves a crash,
- * how to say good-bye, and the thread that runs all of this. Each transport contains this package in its own bundle. It
+ * how to say good-bye, and the thread that runs all of this. Each transport
  * implements how to dial ({@link org.consort.links.DialAttempt}), and its own links
  * ({@link org.consort.links.OutboundLink}, {@link org.consort.links.InboundLink}).
  *
