@@ -63,6 +63,7 @@
     <module>distribution/webconsole</module>
     <module>distribution/demo</module>
     <module>distribution/embedded</module>
+    <module>distribution/osgi</module>
     <module>distribution/bom</module>
     <module>distribution</module>
     <module>itests/containers</module>
@@ -624,6 +625,7 @@
 -noimportjava: true
 -noextraheaders: true
 -reproducible: true
+Import-Package: !org.jspecify.*, *
 ]]></bnd>
           </configuration>
           <executions>

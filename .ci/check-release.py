@@ -59,7 +59,7 @@ for each in pom_files.items():
 
 bom = poms["consort-bom"]
 managed = {text(each, "artifactId") for each in bom.findall("{*}dependencyManagement/{*}dependencies/{*}dependency")}
-expected = set(poms) - {"consort", "consort-bom", "consort-distribution"}
+expected = set(poms) - {"consort", "consort-bom", "consort-distribution", "consort-osgi"}
 check(managed == expected, f"the BOM and the published modules differ in {sorted(managed ^ expected)}")
 check(text(bom, "parent/artifactId") is None, "the BOM has a parent, whose versions its users would import")
 

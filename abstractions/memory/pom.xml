@@ -43,6 +43,11 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
+        <configuration>
+          <bnd><![CDATA[
+Provide-Capability: osgi.service;objectClass:List<String>="org.consort.memory.Memory";effective:=active
+]]></bnd>
+        </configuration>
       </plugin>
     </plugins>
   </build>

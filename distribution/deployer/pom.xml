@@ -201,7 +201,7 @@
   META-INF/parsson/=@jakarta.json-[0-9.]*.jar!/META-INF/*.md;flatten:=true, \
   META-INF/cm.json/=@org.apache.felix.cm.json-[0-9.]*.jar!/META-INF/(LICENSE|NOTICE);flatten:=true, \
   META-INF/converter/=@org.osgi.util.converter-[0-9.]*.jar!/META-INF/(LICENSE|NOTICE);flatten:=true
-Import-Package: !org.glassfish.*, *
+Import-Package: !org.jspecify.*, !org.glassfish.*, *
 ]]></bnd>
         </configuration>
       </plugin>

@@ -66,6 +66,13 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
+        <configuration>
+          <bnd><![CDATA[
+# Only the shell's socket needs Gogo's runtime, and only our launcher has all services that the components can use.
+Import-Package: !org.jspecify.*, org.apache.felix.gogo.runtime;resolution:=optional, *
+-dsannotations-options: norequirements
+]]></bnd>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -35,6 +35,18 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-osgi</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- What the tests' own bundle is compiled against. -->
     <dependency>
       <groupId>org.consort</groupId>
@@ -161,6 +173,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Stock Felix. -->
+    <dependency>
+      <groupId>org.apache.felix</groupId>
+      <artifactId>org.apache.felix.main</artifactId>
+      <version>7.0.5</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- For the console, in a browser. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
@@ -207,6 +232,7 @@
             <!-- For the project from outside: which Maven builds it, and where that finds what this build has found. -->
             <consort.maven.home>${maven.home}</consort.maven.home>
             <consort.maven.repository>${settings.localRepository}</consort.maven.repository>
+            <consort.osgi>${project.basedir}/../../distribution/osgi/${consort.target}/consort-osgi</consort.osgi>
             <consort.version>${project.version}</consort.version>
             <consort.distribution>${project.basedir}/../../distribution/${consort.target}/consort-${project.version}</consort.distribution>
           </systemPropertyVariables>

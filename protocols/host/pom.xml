@@ -62,7 +62,8 @@
           <bnd combine.self="override"><![CDATA[
 -noextraheaders: true
 -reproducible: true
-Import-Package: com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
+Import-Package: !org.jspecify.*, com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
+Provide-Capability: osgi.service;objectClass:List<String>="org.consort.Group";effective:=active
 ]]></bnd>
         </configuration>
       </plugin>

@@ -54,6 +54,11 @@
       <artifactId>aeron-driver</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-annotations</artifactId>
+      <version>${aeron.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>
@@ -87,6 +92,51 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Aeron's jars are not bundles. Our container has them on its class path, and others install this one. -->
+            <id>libraries</id>
+            <goals>
+              <goal>bnd-process</goal>
+            </goals>
+            <configuration>
+              <outputDir>${project.build.directory}/libraries</outputDir>
+              <manifestPath>${project.build.directory}/libraries/META-INF/MANIFEST.MF</manifestPath>
+              <includeClassesDir>false</includeClassesDir>
+              <bnd><![CDATA[
+-noimportjava: true
+-noextraheaders: true
+-reproducible: true
+Bundle-SymbolicName: consort-aeron-libraries
+Bundle-Name: Aeron and Agrona
+-includeresource: @aeron-client-${aeron.version}.jar!/io/*, @aeron-driver-${aeron.version}.jar!/io/*, \
+  @aeron-annotations-${aeron.version}.jar!/io/*, @agrona-${agrona.version}.jar!/org/*
+-exportcontents: io.aeron.*;version=${aeron.version};-noimport:=true, org.agrona.*;version=${agrona.version};-noimport:=true
+# Optional, so that the transport can say which setting is missing.
+Import-Package: *;resolution:=optional
+]]></bnd>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>libraries</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>libraries</classifier>
+              <classesDirectory>${project.build.directory}/libraries</classesDirectory>
+              <archive>
+                <manifestFile>${project.build.directory}/libraries/META-INF/MANIFEST.MF</manifestFile>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -71,6 +71,8 @@
 Bundle-SymbolicName: ${project.groupId}.${project.artifactId}
 -exportcontents: com.example.counter;version=1.0.0
 -noextraheaders: true
+Import-Package: !org.jspecify.*, *
+Provide-Capability: osgi.service;objectClass:List<String>="com.example.counter.Counter";effective:=active
 ]]></bnd>
         </configuration>
         <executions>

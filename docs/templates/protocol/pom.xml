@@ -77,6 +77,7 @@
 Bundle-SymbolicName: ${project.groupId}.${project.artifactId}
 -conditionalpackage: org.consort.views
 -noextraheaders: true
+Import-Package: !org.jspecify.*, *
 ]]></bnd>
         </configuration>
         <executions>

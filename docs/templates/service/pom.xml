@@ -53,6 +53,7 @@
 Bundle-SymbolicName: ${project.groupId}.${project.artifactId}
 -exportcontents: com.example.tickets;version=1.0.0
 -noextraheaders: true
+Import-Package: !org.jspecify.*, *
 ]]></bnd>
         </configuration>
         <executions>

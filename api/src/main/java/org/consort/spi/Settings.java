@@ -16,6 +16,18 @@ public final class Settings {
     /** As read in UTF-8, or in ISO 8859-1, as properties files are. */
     private static final List<String> BYTE_ORDER_MARKS = List.of("\ufeff", "\u00ef\u00bb\u00bf");
 
+    private static final List<String> CONTAINER_PREFIXES = List.of(
+            ".",
+            ":",
+            "service.",
+            "component.",
+            "osgi.",
+            "felix.",
+            "org.apache.",
+            "config.",
+            "configuration.",
+            "webconsole.");
+
     private final String owner;
     private final Map<String, String> values;
 
@@ -27,6 +39,13 @@ public final class Settings {
     public Settings(String owner, Map<String, String> values) {
         this.owner = owner;
         this.values = Map.copyOf(values);
+    }
+
+    /** Whether an OSGi container or one of its tools adds this key to configurations, so that it is not a setting. */
+    public static boolean isContainerKey(String key) {
+        return CONTAINER_PREFIXES.stream().anyMatch(key::startsWith)
+                || key.endsWith(".target")
+                || key.equals("objectClass");
     }
 
     /**

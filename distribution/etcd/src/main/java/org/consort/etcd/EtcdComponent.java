@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.consort.Group;
+import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -31,10 +31,6 @@ import org.slf4j.LoggerFactory;
 @Designate(ocd = EtcdConfiguration.class)
 public final class EtcdComponent {
 
-    /** Properties that the container adds to the settings. */
-    private static final Pattern BOOKKEEPING =
-            Pattern.compile("(service|component|felix|osgi|config)\\..*|.*\\.target");
-
     private static final Logger LOG = LoggerFactory.getLogger(EtcdComponent.class);
 
     private final EtcdServer server;
@@ -52,7 +48,7 @@ public final class EtcdComponent {
         Map<String, String> values = new HashMap<>();
         configuration.forEach(
                 (name, value) -> values.put(name, String.valueOf(value).trim()));
-        values.keySet().removeIf(BOOKKEEPING.asMatchPredicate());
+        values.keySet().removeIf(Settings::isContainerKey);
         String name = Objects.requireNonNullElse(values.remove("group"), "main");
         EtcdSettings settings =
                 EtcdSettings.of(values, Path.of(Objects.toString(context.getProperty("consort.home"), "")));

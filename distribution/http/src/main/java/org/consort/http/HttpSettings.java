@@ -60,7 +60,7 @@ record HttpSettings(
     static HttpSettings of(Map<String, Object> configuration) {
         Map<String, String> own = new TreeMap<>();
         configuration.forEach((name, value) -> {
-            if (!isContainers(name) && !String.valueOf(value).isBlank()) {
+            if (!Settings.isContainerKey(name) && !String.valueOf(value).isBlank()) {
                 own.put(name, String.valueOf(value).trim());
             }
         });
@@ -93,14 +93,6 @@ record HttpSettings(
     /** Host and port, in the format of a URL. */
     String address() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-    }
-
-    private static boolean isContainers(String name) {
-        return name.startsWith("service.")
-                || name.startsWith("component.")
-                || name.startsWith("felix.")
-                || name.startsWith("osgi.")
-                || name.endsWith(".target");
     }
 
     private void refuseIfOpen() {

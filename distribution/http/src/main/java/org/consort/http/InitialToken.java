@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Set;
 import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
@@ -27,10 +28,14 @@ final class InitialToken {
 
     /** The file of tokens: the configured one, else one in the node's data folder. */
     static Path place(HttpSettings settings, BundleContext bundles) {
-        String data = bundles.getProperty("consort.data");
-        Path folder =
-                data == null ? Path.of(String.valueOf(bundles.getProperty("consort.home")), "data") : Path.of(data);
-        return settings.credentials().orElse(folder.resolve("http-tokens"));
+        return settings.credentials()
+                .or(() -> Optional.ofNullable(bundles.getProperty("consort.data"))
+                        .map(data -> Path.of(data, "http-tokens")))
+                .or(() -> Optional.ofNullable(bundles.getProperty("consort.home"))
+                        .map(home -> Path.of(home, "data", "http-tokens")))
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                "org.consort.http: there is no directory for a token: set the framework property consort.data"));
     }
 
     /**

@@ -1,9 +1,12 @@
 package org.consort.shell;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.LoggerFactory;
 
 /** Starts the deferred bundles if {@code org.consort.etcd} is configured. The etcd front end is one of them, so other nodes start faster. */
@@ -18,7 +21,17 @@ public final class DeferredEtcdStart {
 
     /** Starts them on a separate thread, because the framework may still be starting. */
     @Activate
-    public DeferredEtcdStart(@Reference(target = "(consort.start=late)") Runnable lateBundles) {
+    public DeferredEtcdStart(
+            @Reference(
+                            target = "(consort.start=late)",
+                            cardinality = ReferenceCardinality.OPTIONAL,
+                            policyOption = ReferencePolicyOption.GREEDY)
+                    @Nullable
+                    Runnable lateBundles) {
+        if (lateBundles == null) {
+            // Only our launcher defers bundles.
+            return;
+        }
         Thread thread = new Thread(lateBundles, "consort-etcd-start");
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((failed, e) -> LoggerFactory.getLogger(DeferredEtcdStart.class)

@@ -74,7 +74,8 @@ public final class DeployFolder implements ArtifactInstaller {
 
     @Override
     public boolean canHandle(File artifact) {
-        return artifact.getName().endsWith(".jar");
+        // Other containers install their bundles themselves.
+        return context.getProperty("consort.home") != null && artifact.getName().endsWith(".jar");
     }
 
     @Override

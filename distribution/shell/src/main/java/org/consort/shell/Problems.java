@@ -21,6 +21,7 @@ import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.scheduler.Scheduler;
 import org.consort.spi.NameSuggestions;
+import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
@@ -257,7 +258,7 @@ public final class Problems {
             Dictionary<String, Object> properties = each.getProperties();
             if (group.equals(String.valueOf(properties.get("name")).trim())) {
                 Collections.list(properties.keys()).stream()
-                        .filter(key -> !key.startsWith("service.") && !key.startsWith("felix."))
+                        .filter(key -> !Settings.isContainerKey(key))
                         .forEach(key -> settings.put(key, properties.get(key)));
             }
         }

@@ -17,18 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
-import org.osgi.framework.BundleContext;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs commands of anyone who has access to the container's {@code run} folder. It listens on a socket file there, not on a port. */
-@Component(service = ShellSocket.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class ShellSocket {
+final class ShellSocket {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShellSocket.class);
     private static final int MOST_SESSIONS = 64;
@@ -45,12 +38,6 @@ public final class ShellSocket {
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
 
     /** Opens the socket. The commands are registered before the file appears, so a client that finds it can use them. */
-    @Activate
-    public ShellSocket(BundleContext context, @Reference CommandProcessor processor, @Reference GroupCommands commands)
-            throws IOException {
-        this(Path.of(String.valueOf(context.getProperty("consort.home"))), processor);
-    }
-
     ShellSocket(Path home, CommandProcessor processor) throws IOException {
         this.processor = processor;
         this.path = shortest(home.resolve("run/shell.sock"));
@@ -65,8 +52,7 @@ public final class ShellSocket {
     }
 
     /** Closes the socket and all sessions. */
-    @Deactivate
-    public void close() throws IOException {
+    void close() throws IOException {
         server.close();
         for (SocketChannel client : clients) {
             client.close();

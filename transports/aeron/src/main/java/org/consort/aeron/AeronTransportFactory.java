@@ -24,7 +24,8 @@ public final class AeronTransportFactory implements TransportFactory {
         } catch (LinkageError e) {
             throw new IllegalStateException(
                     "transport aeron cannot access the JVM's memory (" + NetworkErrors.describe(e)
-                            + "): start the JVM with --add-exports java.base/jdk.internal.misc=ALL-UNNAMED",
+                            + "): start the JVM with --add-exports java.base/jdk.internal.misc=ALL-UNNAMED."
+                            + " In Felix or Karaf, also add jdk.internal.misc to org.osgi.framework.system.packages.extra",
                     e);
         }
     }

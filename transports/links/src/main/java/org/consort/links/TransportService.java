@@ -20,10 +20,6 @@ public final class TransportService implements AutoCloseable {
     /** The setting for the name by which groups refer to the transport. The default is its type. */
     private static final String NAME = "name";
 
-    /** Prefixes of the properties that the container and its tools add to the settings. */
-    private static final List<String> BOOKKEEPING =
-            List.of("service.", "component.", "felix.", "config.", "osgi.", "configuration.", "webconsole.", ":");
-
     private static final List<String> ZERO_IS_UNSET = List.of("loops", "handshake.ms");
 
     private final Transport transport;
@@ -58,7 +54,7 @@ public final class TransportService implements AutoCloseable {
         properties.forEach((name, value) -> {
             String text = String.valueOf(value).trim();
             boolean unset = text.isEmpty() || ZERO_IS_UNSET.contains(name) && text.equals("0");
-            if (BOOKKEEPING.stream().noneMatch(name::startsWith) && !unset) {
+            if (!Settings.isContainerKey(name) && !unset) {
                 settings.put(name, text);
             }
         });

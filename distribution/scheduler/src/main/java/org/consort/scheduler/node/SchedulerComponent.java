@@ -5,6 +5,7 @@ import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.consort.Group;
 import org.consort.scheduler.Scheduler;
@@ -42,9 +43,6 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
 
     private static final Logger LOG = LoggerFactory.getLogger(SchedulerComponent.class);
     private static final String GROUP = "consort.group";
-
-    /** Prefixes of properties that the container adds to the settings. */
-    private static final List<String> BOOKKEEPING = List.of("service.", "component.", "felix.", "osgi.", "config.");
 
     private final BundleContext context;
     private volatile Capacity capacity = new Capacity(0, false, 1);
@@ -88,7 +86,7 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
     private static Settings settings(Map<String, Object> configuration) {
         Map<String, String> given = new LinkedHashMap<>();
         configuration.forEach((key, value) -> {
-            if (BOOKKEEPING.stream().noneMatch(key::startsWith)) {
+            if (!Settings.isContainerKey(key)) {
                 given.put(key, String.valueOf(value).trim());
             }
         });
@@ -119,7 +117,9 @@ public final class SchedulerComponent implements ServiceTrackerCustomizer<Group,
                 throw new IllegalArgumentException("another file already configures this scheduler: remove this file");
             }
             GroupScheduler scheduler = new GroupScheduler(
-                    context.getService(reference), String.valueOf(context.getProperty("consort.home")), capacity);
+                    context.getService(reference),
+                    Objects.toString(context.getProperty("consort.home"), System.getProperty("user.dir")),
+                    capacity);
             return new Open(
                     scheduler,
                     context.registerService(Scheduler.class, scheduler.api(), new Hashtable<>(Map.of(GROUP, group))));

@@ -20,21 +20,10 @@ final class Configuration {
     Configuration(String owner, Map<String, Object> given) {
         this.owner = owner;
         given.forEach((key, value) -> {
-            if (!isContainers(key)) {
+            if (!Settings.isContainerKey(key)) {
                 values.put(key, text(value));
             }
         });
-    }
-
-    private static boolean isContainers(String key) {
-        return key.startsWith(".")
-                || key.startsWith("service.")
-                || key.startsWith("component.")
-                || key.startsWith("osgi.")
-                || key.endsWith(".target")
-                || key.startsWith("felix.")
-                || key.startsWith("org.apache.felix.")
-                || key.equals("objectClass");
     }
 
     private static String text(@Nullable Object value) {

@@ -82,11 +82,16 @@ public final class ConsortMetaType implements MetaTypeProvider {
                 "This container's identity in its groups. After a change, it leaves its groups and rejoins them.",
                 List.of(AttributeForm.text(
                         "name", "Name", "Must be unique among the nodes of a group; letters, digits, '.', '_', '-'")),
-                List.of(AttributeForm.list(
-                        "properties",
-                        "Properties",
-                        "Properties that this node publishes in every view, as key=value; predicates select"
-                                + " members by them")));
+                List.of(
+                        AttributeForm.list(
+                                "properties",
+                                "Properties",
+                                "Properties that this node publishes in every view, as key=value; predicates select"
+                                        + " members by them"),
+                        AttributeForm.text(
+                                "data",
+                                "Data directory",
+                                "Where the node keeps its files. Leave it empty in Consort's own container")));
     }
 
     private ObjectClassForm group() {

@@ -6,7 +6,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
@@ -16,7 +18,9 @@ import org.consort.host.runtime.JvmEnvironment;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkListener;
 import org.osgi.service.component.annotations.Activate;
@@ -35,7 +39,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class NodeComponent implements Node {
 
-    private static final List<String> KNOWN = List.of("name", "properties");
+    private static final List<String> KNOWN = List.of("name", "properties", "data");
 
     private final ConsortNode node;
     private final ServiceModuleRegistry modules = new ServiceModuleRegistry();
@@ -45,7 +49,7 @@ public final class NodeComponent implements Node {
     /**
      * Opens the node.
      *
-     * @throws IllegalArgumentException for an unknown key, or a missing or wrong name
+     * @throws IllegalArgumentException for an unknown key, or a missing or wrong name or data directory
      */
     @Activate
     public NodeComponent(BundleContext bundles, Map<String, Object> configuration) {
@@ -53,20 +57,38 @@ public final class NodeComponent implements Node {
         Configuration given = new Configuration("org.consort.node", configuration).allow(KNOWN);
         NodeSettings settings =
                 new NodeSettings(given.required("name"), properties(given.list("properties")), Map.of());
-        JvmEnvironment environment = new JvmEnvironment(settings.name(), dataDirectory(bundles), true);
+        JvmEnvironment environment =
+                new JvmEnvironment(settings.name(), dataDirectory(given.text("data", ""), bundles::getProperty), true);
         this.node = ConsortNode.open(settings, modules, environment);
         bundles.addFrameworkListener(whenStarted);
     }
 
-    private static Path dataDirectory(BundleContext bundles) {
-        String data = bundles.getProperty("consort.data");
-        String home = bundles.getProperty("consort.home");
-        if (data != null) {
-            return Path.of(data);
+    /** The setting {@code data}, else the framework property {@code consort.data}, else a directory in the home of our own container. */
+    static Path dataDirectory(String setting, Function<String, @Nullable String> framework) {
+        String home = framework.apply("consort.home");
+        if (home != null && !setting.isEmpty()) {
+            throw new IllegalArgumentException("org.consort.node: this container's tools would not find 'data':"
+                    + " remove it, and set consort.data in etc/container.properties");
         }
-        return home != null
-                ? Path.of(home, "data")
-                : bundles.getDataFile("groups").toPath();
+        String named = setting.isEmpty() ? framework.apply("consort.data") : setting;
+        if (named == null) {
+            if (home == null) {
+                throw new IllegalArgumentException("org.consort.node: the node has no data directory:"
+                        + " set 'data' in this configuration, or the framework property consort.data");
+            }
+            return Path.of(home, "data");
+        }
+        Path data = Path.of(named).toAbsolutePath().normalize();
+        refuseInside(data, Objects.toString(framework.apply(Constants.FRAMEWORK_STORAGE), "felix-cache"));
+        refuseInside(data, framework.apply("karaf.data"));
+        return data;
+    }
+
+    private static void refuseInside(Path data, @Nullable String cache) {
+        if (cache != null && data.startsWith(Path.of(cache).toAbsolutePath().normalize())) {
+            throw new IllegalArgumentException("org.consort.node: the data directory " + data + " is in " + cache
+                    + ", which is deleted when the container is cleaned: choose another directory");
+        }
     }
 
     private static Map<String, String> properties(List<String> pairs) {

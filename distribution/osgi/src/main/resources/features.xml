@@ -1,0 +1,48 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- No feature has a configuration: with a default one, every new node would found a group of its own. -->
+<features name="consort-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
+  <feature name="consort" version="${project.version}" description="The host, both protocols, TCP, all models and the objects">
+    <feature>scr</feature>
+    <bundle>mvn:io.netty/netty-common/${netty.version}</bundle>
+    <bundle>mvn:io.netty/netty-buffer/${netty.version}</bundle>
+    <bundle>mvn:io.netty/netty-resolver/${netty.version}</bundle>
+    <bundle>mvn:io.netty/netty-transport/${netty.version}</bundle>
+    <bundle>mvn:io.netty/netty-codec-base/${netty.version}</bundle>
+    <bundle>mvn:io.netty/netty-handler/${netty.version}</bundle>
+    <bundle>mvn:io.netty/netty-transport-native-unix-common/${netty.version}</bundle>
+    <bundle>mvn:io.netty/netty-transport-classes-epoll/${netty.version}</bundle>
+    <bundle>mvn:io.netty/netty-transport-native-epoll/${netty.version}/jar/linux-x86_64</bundle>
+    <bundle>mvn:org.consort/consort-api/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-ring/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-quorum/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-links/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-tcp/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-models/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-collectives/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-control/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-database/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-equilibrium/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-features/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-memory/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-services/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-objects/${project.version}</bundle>
+    <!-- It starts after the modules that its groups need, and stops before them. -->
+    <bundle start-level="81">mvn:org.consort/consort-host/${project.version}</bundle>
+  </feature>
+
+  <feature name="consort-aeron" version="${project.version}" description="The UDP transport">
+    <feature version="${project.version}">consort</feature>
+    <bundle>mvn:org.consort/consort-aeron/${project.version}/jar/libraries</bundle>
+    <bundle>mvn:org.consort/consort-aeron/${project.version}</bundle>
+  </feature>
+
+  <feature name="consort-commands" version="${project.version}" description="The shell commands">
+    <feature version="${project.version}">consort</feature>
+    <bundle>mvn:org.consort/consort-shell/${project.version}</bundle>
+  </feature>
+
+  <feature name="consort-etcd" version="${project.version}" description="The server for etcd clients">
+    <feature version="${project.version}">consort</feature>
+    <bundle>mvn:org.consort/consort-etcd/${project.version}</bundle>
+  </feature>
+</features>

@@ -1,0 +1,39 @@
+package org.consort.shell;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.felix.service.command.CommandProcessor;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/** Opens the {@link ShellSocket} in Consort's own container. Other containers have their own shells, with their own access control. */
+@Component(
+        service = {},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class ShellSocketComponent {
+
+    private final @Nullable ShellSocket socket;
+
+    /** Called by Declarative Services, once the commands are registered. */
+    @Activate
+    public ShellSocketComponent(
+            BundleContext context, @Reference CommandProcessor processor, @Reference GroupCommands commands)
+            throws IOException {
+        String home = context.getProperty("consort.home");
+        socket = home == null ? null : new ShellSocket(Path.of(home), processor);
+    }
+
+    /** Closes the socket. */
+    @Deactivate
+    public void close() throws IOException {
+        if (socket != null) {
+            socket.close();
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.felix.main.Main;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows {@code docs/other-containers.md}. {@code .ci/outside containers} adds Karaf, and several members. */
+class StockFelixTest {
+
+    private static final Path OSGI = Path.of(System.getProperty("consort.osgi", ""));
+
+    @TempDir
+    private Path folder;
+
+    private Process felix;
+
+    @Test
+    void the_karaf_features_have_the_same_bundles() throws IOException {
+        List<String> listed = Pattern.compile(">mvn:[^/]+/([^<]+)<")
+                .matcher(Files.readString(OSGI.resolve("features.xml")))
+                .results()
+                .map(url -> url.group(1).replace("/jar/", "-").replace('/', '-') + ".jar")
+                .sorted()
+                .toList();
+        try (Stream<Path> jars = Files.list(OSGI.resolve("bundles"))) {
+            assertEquals(jars.map(jar -> jar.getFileName().toString()).sorted().toList(), listed);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void a_group_changes_its_stack_and_keeps_its_data_when_the_cache_is_cleaned() throws Exception {
+        Files.copy(
+                Path.of(Main.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toURI()),
+                Files.createDirectory(folder.resolve("bin")).resolve("felix.jar"));
+        run(step("felix-install") + "cd load\n" + step("configure"));
+        start();
+        type("consort:db create stock");
+        type("consort:stack set main quorum storage=durable --transport aeron");
+        type("consort:db put stock chairs twelve; echo written");
+        Await.until("the row is written", () -> log().contains("written\n"), this::log);
+        Path file = folder.resolve("load/org.consort.group-main.cfg");
+        Await.until("the stack is in the file", () -> Files.readString(file).contains("transport = aeron"), this::log);
+        assertFalse(log().contains("ERROR"), this::log);
+        stop();
+
+        run("rm -r felix-cache");
+        start();
+        type("consort:db get stock chairs");
+        Await.until("the row is read", () -> log().contains("twelve"), this::log);
+        assertFalse(Files.exists(folder.resolve("null")));
+    }
+
+    private void start() throws Exception {
+        felix = shell("exec " + step("felix-start"))
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("felix.log").toFile())
+                .start();
+        Await.until("the group is founded", () -> log().contains("state=active"), this::log);
+        type("consort:status --wait 50");
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (felix != null) {
+            felix.destroyForcibly().waitFor();
+        }
+    }
+
+    private void type(String line) throws IOException {
+        felix.outputWriter().append(line).append('\n').flush();
+    }
+
+    private String log() {
+        return assertDoesNotThrow(() -> Files.readString(folder.resolve("felix.log")));
+    }
+
+    private void run(String script) throws Exception {
+        ConsortScript.run(shell(script), folder.resolve("script.log"), 60).expect(0);
+    }
+
+    private ProcessBuilder shell(String script) throws IOException {
+        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(folder.toFile());
+        int port = TestHome.freePort();
+        shell.environment()
+                .putAll(Map.of(
+                        "CONSORT_OSGI",
+                        OSGI.toString(),
+                        "DATA",
+                        folder.resolve("data").toString(),
+                        "TCP_PORT",
+                        "" + port,
+                        "AERON_PORT",
+                        "" + TestHome.freePort(),
+                        "SEEDS",
+                        "127.0.0.1:" + port,
+                        "JDK_JAVA_OPTIONS",
+                        "-XX:TieredStopAtLevel=1"));
+        return shell;
+    }
+
+    private static String step(String name) throws IOException {
+        return Pattern.compile("(?s)<!-- " + name + " -->\n```sh\n(.*?)```")
+                .matcher(Files.readString(Path.of("../../docs/other-containers.md")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+}

@@ -1,0 +1,45 @@
+package org.consort.host.osgi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class NodeComponentTest {
+
+    @Test
+    void the_setting_comes_before_the_property_and_the_property_before_the_home() {
+        assertEquals(Path.of("/a"), NodeComponent.dataDirectory("/a", Map.of("consort.data", "/b")::get));
+        assertEquals(
+                Path.of("/b"),
+                NodeComponent.dataDirectory("", Map.of("consort.data", "/b", "consort.home", "/c")::get));
+        assertEquals(Path.of("/c/data"), NodeComponent.dataDirectory("", Map.of("consort.home", "/c")::get));
+    }
+
+    @Test
+    void data_never_goes_where_cleaning_deletes_it_or_tools_miss_it() {
+        assertRefused("no data directory", "", Map.of());
+        assertRefused("is cleaned", "felix-cache/consort", Map.of());
+        assertRefused("is cleaned", "/cache/consort", Map.of("org.osgi.framework.storage", "/cache"));
+        assertRefused("is cleaned", "/karaf/data/consort", Map.of("karaf.data", "/karaf/data"));
+        assertRefused("container.properties", "/a", Map.of("consort.home", "/c"));
+    }
+
+    @Test
+    void keys_of_the_container_are_no_settings() {
+        Map<String, Object> given =
+                Map.of("name", "a", "org.apache.karaf.features.configKey", "x", ":configurator:policy", "force");
+        assertEquals(Map.of("name", "a"), new Configuration("node", given).without(List.of()));
+    }
+
+    private static void assertRefused(String why, String setting, Map<String, String> framework) {
+        String message = assertThrows(
+                        IllegalArgumentException.class, () -> NodeComponent.dataDirectory(setting, framework::get))
+                .getMessage();
+        assertTrue(message.contains(why), message);
+    }
+}
