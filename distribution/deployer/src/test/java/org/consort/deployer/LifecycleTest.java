@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
@@ -81,6 +83,30 @@ class LifecycleTest extends EmbeddedFelix {
 
         deploy(feature("shop", bundle("shop", 2)));
         assertBundles("shop 2 active");
+    }
+
+    @Test
+    void an_update_keeps_the_data_area_and_a_rollback_finds_the_original() throws IOException {
+        FeatureTask first = deploy(feature("shop", bundle("shop", 1)));
+        Files.createDirectory(orders().getParent());
+        Files.writeString(orders(), "two chairs");
+        runtime.start(task(feature("shop", bundle("shop", 2)))).join();
+        assertEquals("two chairs", Files.readString(orders()));
+        Files.writeString(orders(), "damaged");
+
+        runtime.commit(first).join();
+        assertEquals("two chairs", Files.readString(orders()));
+        deploy(feature("shop", bundle("shop", 3)));
+        assertEquals("two chairs", Files.readString(orders()));
+    }
+
+    private Path orders() {
+        return featureBundles()
+                .filter(each -> each.getState() == Bundle.ACTIVE)
+                .findFirst()
+                .orElseThrow()
+                .getDataFile("open/orders")
+                .toPath();
     }
 
     @Test
