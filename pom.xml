@@ -626,6 +626,7 @@
 -noextraheaders: true
 -reproducible: true
 Import-Package: !org.jspecify.*, *
+Consort-Holds: node
 ]]></bnd>
           </configuration>
           <executions>

@@ -63,7 +63,7 @@
 -noextraheaders: true
 -reproducible: true
 Import-Package: !org.jspecify.*, com.sun.management;resolution:=optional, jdk.jfr;resolution:=optional, org.osgi.service.metatype;resolution:=optional, *
-Provide-Capability: osgi.service;objectClass:List<String>="org.consort.Group";effective:=active
+Provide-Capability: osgi.service;objectClass:List<String>="org.consort.Group,org.consort.Node";effective:=active
 ]]></bnd>
         </configuration>
       </plugin>

@@ -30,6 +30,9 @@ final class Hold {
     /** Completes when the group is told to release it. */
     private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
 
+    /** Completes when that request has been submitted. A leave that did not wait for this would refuse it. */
+    private final CompletableFuture<Void> releaseSent = new CompletableFuture<>();
+
     private final Queue<CompletableFuture<Void>> listenerCalls = new ConcurrentLinkedQueue<>();
 
     Hold(Lease.Target target, MemberId member, LockHandle handle) {
@@ -51,7 +54,7 @@ final class Hold {
             lose("someone else has released it, or its member was excluded");
         });
         session.add(this);
-        var unused = givenUp.thenRun(() -> {
+        var unused = releaseSent.thenRun(() -> {
             session.remove(this);
             released.close();
             delay.close();
@@ -137,8 +140,13 @@ final class Hold {
 
     /** Tells the group to release it, unless that was done. */
     CompletableFuture<Void> giveUp() {
-        return givenUp.complete(null)
-                ? session.sendUntilAnswered(() -> target.release().apply(handle))
-                : givenUp;
+        if (!givenUp.complete(null)) {
+            return givenUp;
+        }
+        try {
+            return session.sendUntilAnswered(() -> target.release().apply(handle));
+        } finally {
+            releaseSent.complete(null);
+        }
     }
 }

@@ -55,6 +55,11 @@ final class Jars {
         return user(folder, "test-gauge", "org.consort,org.consort.equilibrium", "EquilibriumLoad");
     }
 
+    /** The bundle that releases nothing when it stops. */
+    static Path carelessHolder(Path folder) throws IOException {
+        return user(folder, "test-holder", "org.consort,org.consort.database", "CarelessHolder");
+    }
+
     /** The bundle that has services replicated, and calls them. */
     static Path serviceLoad(Path folder) throws IOException {
         return user(

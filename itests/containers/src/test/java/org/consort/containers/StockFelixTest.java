@@ -53,6 +53,7 @@ class StockFelixTest {
         run(step("felix-install") + "cd load\n" + step("configure"));
         start();
         type("consort:db create stock");
+        assertHoldsEndWithTheirBundle();
         type("consort:stack set main quorum storage=durable --transport aeron");
         type("consort:db put stock chairs twelve; echo written");
         Await.until("the row is written", () -> log().contains("written\n"), this::log);
@@ -66,6 +67,12 @@ class StockFelixTest {
         type("consort:db get stock chairs");
         Await.until("the row is read", () -> log().contains("twelve"), this::log);
         assertFalse(Files.exists(folder.resolve("null")));
+    }
+
+    private void assertHoldsEndWithTheirBundle() throws Exception {
+        type("holder = installBundle " + Jars.carelessHolder(folder).toUri()
+                + "; $holder start; $holder stop; $holder start; $holder stop");
+        Await.until("it starts twice", () -> log().split("the holder has started", -1).length == 3, this::log);
     }
 
     private void start() throws Exception {

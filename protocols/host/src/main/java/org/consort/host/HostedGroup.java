@@ -483,6 +483,10 @@ final class HostedGroup implements Group, LocalMember.Owner, GroupMessenger.Owne
         return models;
     }
 
+    GroupContext context() {
+        return host;
+    }
+
     BundleUpdates updates() {
         return updates;
     }

@@ -20,7 +20,8 @@ final class LeaveGrace {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaveGrace.class);
 
-    private final String group;
+    private final String refusal;
+    private final Runnable onTimeout;
     private final Environment environment;
     private final Duration limit;
     private final Map<Object, Consumer<Duration>> delays = new ConcurrentHashMap<>();
@@ -28,7 +29,19 @@ final class LeaveGrace {
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
     LeaveGrace(String group, Environment environment, Duration limit) {
-        this.group = group;
+        this(
+                "this node is leaving group '" + group + "', so it starts no more work",
+                environment,
+                limit,
+                () -> LOG.warn(
+                        "CONSORT-H118 group={} this node leaves although the application still leads or holds locks after leave.grace.ms={}",
+                        group,
+                        limit.toMillis()));
+    }
+
+    LeaveGrace(String refusal, Environment environment, Duration limit, Runnable onTimeout) {
+        this.refusal = refusal;
+        this.onTimeout = onTimeout;
         this.environment = environment;
         this.limit = limit;
     }
@@ -43,9 +56,7 @@ final class LeaveGrace {
         delays.put(key, requireNonNull(onLeave, "onLeave"));
         if (hasBegun.get()) {
             registration.close();
-            throw new NotExecutedException(
-                    Outcome.Reason.NOT_A_MEMBER,
-                    "this node is leaving group '" + group + "', so it starts no more work");
+            throw new NotExecutedException(Outcome.Reason.NOT_A_MEMBER, refusal);
         }
         return registration;
     }
@@ -79,10 +90,7 @@ final class LeaveGrace {
 
     private void timeOut() {
         if (over.complete(null)) {
-            LOG.warn(
-                    "CONSORT-H118 group={} this node leaves although the application still leads or holds locks after leave.grace.ms={}",
-                    group,
-                    limit.toMillis());
+            onTimeout.run();
         }
     }
 }

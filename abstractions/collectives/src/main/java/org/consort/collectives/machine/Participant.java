@@ -42,6 +42,9 @@ final class Participant {
     /** Null before the first start. */
     private @Nullable LocalCommunicator current;
 
+    /** Stays reachable after a recovery, because the host has only a weak reference with which to close it when its bundle stops. */
+    private @Nullable LocalCommunicator first;
+
     /** The caller of {@code join} or {@code recover}. */
     private @Nullable CompletableFuture<Outcome<Communicator>> starting;
 
@@ -163,6 +166,7 @@ final class Participant {
 
     void started(Ranks ranks) {
         current = new LocalCommunicator(node, this, ranks);
+        first = first == null ? current : first;
         CompletableFuture<Outcome<Communicator>> caller = requireNonNull(starting);
         starting = null;
         if (!caller.complete(new Outcome.Done<>(Receipt.NONE, current))) {

@@ -158,9 +158,11 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             Group joined = node.join(settings());
             group = Optional.of(joined);
             stack.joined(joined);
-            service = Optional.of(bundles.registerService(Group.class, joined, properties()));
+            service = Optional.of(bundles.registerService(
+                    Group.class.getName(), node.clients().service(facade -> facade.apply(joined)), properties()));
             ConsortNode.models(joined)
-                    .forEach((type, api) -> apis.add(bundles.registerService(type.getName(), api, properties())));
+                    .forEach((type, api) -> apis.add(bundles.registerService(
+                            type.getName(), node.clients().model(joined, type), properties())));
             joined.listen(this);
         } catch (IllegalArgumentException | IllegalStateException e) {
             LOG.error("CONSORT-H701 group={} can't be joined: {}", settings().name(), e.getMessage());
@@ -305,6 +307,7 @@ public final class GroupComponent implements ServiceModuleRegistry.Watcher, Grou
             service = Optional.empty();
         }
         stack.left();
+        leaving.ifPresent(node.clients()::leaving);
         unregisterApis();
         registered.ifPresent(GroupComponent::unregister);
         leaving.ifPresent(this::leaveAndWait);

@@ -1,8 +1,7 @@
 package org.consort.host.osgi;
 
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Collection;
+import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkListener;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -34,10 +34,11 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** The container's node, from the configuration {@code org.consort.node}. */
 @Component(
-        service = {Node.class, NodeComponent.class},
+        service = NodeComponent.class,
+        immediate = true,
         configurationPid = ConsortMetaType.NODE,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class NodeComponent implements Node {
+public final class NodeComponent {
 
     private static final List<String> KNOWN = List.of("name", "properties", "data");
 
@@ -45,6 +46,8 @@ public final class NodeComponent implements Node {
     private final ServiceModuleRegistry modules = new ServiceModuleRegistry();
     private final BundleContext bundles;
     private final FrameworkListener whenStarted = this::frameworkChanged;
+    private final BundleClients clients = new BundleClients(this::isStopping);
+    private Optional<ServiceRegistration<?>> service = Optional.empty();
 
     /**
      * Opens the node.
@@ -172,29 +175,28 @@ public final class NodeComponent implements Node {
         modules.remove(abstraction);
     }
 
-    @Override
-    public String name() {
-        return node.name();
+    Group join(GroupSettings settings) {
+        return node.join(settings);
     }
 
-    @Override
-    public Group join(GroupSettings settings, ModelFactory... abstractions) {
-        return node.join(settings, Arrays.copyOf(abstractions, abstractions.length));
+    BundleClients clients() {
+        return clients;
     }
 
-    @Override
-    public Collection<Group> groups() {
-        return node.groups();
+    /** Registers the {@link Node}, now that it has its modules. */
+    @Activate
+    public void register() {
+        service = Optional.of(bundles.registerService(
+                Node.class.getName(),
+                clients.service(facade -> new NodeService(node, facade)),
+                new Hashtable<>(Map.of("name", node.name()))));
     }
 
-    @Override
-    public Optional<Group> group(String name) {
-        return node.group(name);
-    }
-
-    @Override
+    /** Leaves all groups. */
     @Deactivate
     public void close() {
+        node.groups().forEach(clients::leaving);
+        service.ifPresent(ServiceRegistration::unregister);
         bundles.removeFrameworkListener(whenStarted);
         node.close();
     }

@@ -1,0 +1,107 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.consort.Group;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.database.Database;
+import org.consort.database.DatabaseSnapshot;
+import org.consort.database.Key;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
+import org.consort.host.GroupClient;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What a bundle holds ends with the bundle, while its node stays in the group. */
+class GroupClientTest {
+
+    @RegisterExtension
+    final ConsortExtension consort =
+            ConsortExtension.withMembers(1).settings(group -> group.with("leave.grace.ms", "1000"));
+
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+    @Test
+    void a_leader_is_interrupted_and_resigns() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        LeaderElection.of(client.group(), "e").run(lease -> {
+            events.add("leads");
+            try {
+                new CountDownLatch(1).await();
+            } finally {
+                events.add("stops");
+            }
+        });
+        assertEquals("leads", Caller.next(events));
+        client.close().join();
+
+        assertEquals("stops", events.poll());
+        Caller.awaitAt(group, () -> LeaderElection.of(group, "e").leader().isEmpty());
+        Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void locks_permits_and_items_return_and_waiting_calls_fail() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        DistributedLock others = DistributedLock.of(group, "others");
+        others.lock();
+        Caller<Boolean> waiter =
+                Caller.start(() -> DistributedLock.of(client.group(), "others").tryLock(1, TimeUnit.HOURS));
+        Caller<?> worker = Caller.start(
+                () -> WorkQueue.of(client.group(), "empty", String.class).take());
+        Caller.awaitLocks(group, 2);
+        DistributedLock own = DistributedLock.of(client.group(), "own");
+        own.lock();
+        DistributedSemaphore.of(client.group(), "s", 1).acquire();
+        WorkQueue.of(group, "q", String.class).add("chair");
+        WorkQueue.of(client.group(), "q", String.class).take();
+        client.close().join();
+
+        assertThrows(LockLostException.class, own::unlock);
+        assertInstanceOf(NotExecutedException.class, waiter.failure());
+        assertInstanceOf(NotExecutedException.class, worker.failure());
+        DistributedSemaphore.of(group, "s", 1).acquire().close();
+        assertTrue(WorkQueue.of(group, "q", String.class).take().ack());
+        Caller.awaitLocks(group, 1);
+        others.unlock();
+        Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void registrations_end_and_calls_are_refused() throws InterruptedException {
+        Group group = consort.group("a");
+        GroupClient client = new GroupClient(group, "bundle shop");
+        Database database = client.group().get(Database.class);
+        database.create("t").join();
+        LockHandle lock = group.get(Database.class)
+                .lock(LockRequest.exclusive("t", Key.of("k")))
+                .join();
+        database.onRelease(lock, () -> events.add("called"));
+        DatabaseSnapshot snapshot = database.snapshot();
+        client.group().registerReceiver(message -> {});
+        client.group().subject("s").registerReceiver(message -> {});
+        client.close().join();
+
+        group.registerReceiver(message -> {});
+        group.subject("s").registerReceiver(message -> {});
+        group.get(Database.class).unlock(lock).join();
+        group.readPoint().join();
+        assertEquals(List.of(), List.copyOf(events));
+        assertEquals(Group.State.LEFT, client.group().state());
+        assertThrows(IllegalStateException.class, () -> snapshot.get("t", Key.of("k")));
+        assertTrue(Outcome.of(database.drop("t")).join().toString().contains("bundle shop has stopped"));
+    }
+}

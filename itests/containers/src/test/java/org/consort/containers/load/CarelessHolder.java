@@ -1,0 +1,34 @@
+package org.consort.containers.load;
+
+import org.consort.Group;
+import org.consort.Node;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.LockRequest;
+import org.osgi.framework.BundleActivator;
+import org.osgi.framework.BundleContext;
+
+/** A bundle that takes what only one can have, through each kind of service, and gives nothing back. */
+public final class CarelessHolder implements BundleActivator {
+
+    @Override
+    public void start(BundleContext context) {
+        service(context, Group.class).registerReceiver(message -> {});
+        service(context, Node.class)
+                .group("main")
+                .orElseThrow()
+                .subject("other")
+                .registerReceiver(message -> {});
+        service(context, Database.class)
+                .lock(LockRequest.exclusive("stock", Key.of("lamps")))
+                .join();
+        System.out.println("the holder has started");
+    }
+
+    private static <T> T service(BundleContext context, Class<T> type) {
+        return context.getService(context.getServiceReference(type));
+    }
+
+    @Override
+    public void stop(BundleContext context) {}
+}

@@ -1,0 +1,232 @@
+package org.consort.host;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.Messenger;
+import org.consort.NotExecutedException;
+import org.consort.Outcome;
+import org.consort.Registration;
+import org.consort.host.runtime.Listeners;
+import org.consort.spi.ValueFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A group as one part of an application uses it, such as a bundle. It records what that part registers and holds. To that part, {@link #close}
+ * looks as if the node had left the group. Thread-safe.
+ */
+public final class GroupClient {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
+
+    /** Requests of our models that wait for others, and are withdrawn when their future is completed. */
+    private static final Set<String> WAITING =
+            Set.of("lock", "acquirePermit", "acquireTurn", "transact", "awaitBarrier", "join");
+
+    private final HostedGroup hosted;
+    private final Group facade;
+    private final LeaveGrace grace;
+    private final ClientHolds holds;
+    private final Outcome.NotExecuted<?> refusal;
+    private final Map<Object, Object> models = new ConcurrentHashMap<>();
+
+    /**
+     * Creates a client of a group that runs in this host.
+     *
+     * @param owner names the client in messages
+     */
+    public GroupClient(Group group, String owner) {
+        this.hosted = (HostedGroup) group;
+        this.holds = new ClientHolds(group, hosted.context().environment());
+        this.refusal = new Outcome.NotExecuted<>(
+                Outcome.Reason.NOT_A_MEMBER,
+                owner + " has stopped, or has released the services of group '" + group.name() + "'");
+        Duration limit = Duration.ofNanos(hosted.context().settings().timing().leaveGraceNanos());
+        this.grace = new LeaveGrace(
+                refusal.detail(),
+                hosted.context().environment(),
+                limit,
+                () -> LOG.warn(
+                        "CONSORT-H720 group={} {} still leads or holds locks after leave.grace.ms={}, and loses them now",
+                        group.name(),
+                        owner,
+                        limit.toMillis()));
+        this.facade = (Group) wrap(group, Group.class.getClassLoader(), Group.class);
+    }
+
+    /** The object that the client uses in place of the group. */
+    public Group group() {
+        return facade;
+    }
+
+    /** Gives leaders and holders {@code leave.grace.ms} to finish. Then refuses all calls, closes the registrations, and releases what is still held. */
+    public CompletableFuture<Void> close() {
+        return grace.begin().thenRun(holds::end);
+    }
+
+    private Object wrap(Object target, ClassLoader loader, Class<?>... types) {
+        return Proxy.newProxyInstance(loader, types, new Handler(target));
+    }
+
+    /** An API that is a class can't be wrapped. */
+    private Object model(Object api) {
+        Class<?> type = api.getClass();
+        return Proxy.isProxyClass(type)
+                ? models.computeIfAbsent(api, same -> wrap(api, type.getClassLoader(), type.getInterfaces()))
+                : api;
+    }
+
+    private Group.Status status() {
+        Group.Status now = hosted.status();
+        return !holds.hasEnded()
+                ? now
+                : new Group.Status(
+                        Group.State.LEFT,
+                        now.view(),
+                        Optional.empty(),
+                        now.voters(),
+                        now.versions(),
+                        List.of(new Group.Condition(Group.Condition.Kind.UNAVAILABLE, refusal.detail())),
+                        now.hasLastCopy(),
+                        now.suspicionTimeout(),
+                        now.threadSilence());
+    }
+
+    /** The last call tells the listener of the end, which wakes the threads that wait for an event. */
+    private Registration listen(GroupListener listener) {
+        if (holds.hasEnded()) {
+            throw refusal.exception();
+        }
+        Registration registration = hosted.listen(listener);
+        return both(registration, holds.atEnd(() -> {
+            registration.close();
+            hosted.context()
+                    .executors()
+                    .callbacks()
+                    .execute(() -> Listeners.call(listener, same -> same.onState(Group.State.LEFT, refusal.detail())));
+        }));
+    }
+
+    /** Delays both the end of this client and the node's leave. */
+    private Registration delayLeave(Consumer<Duration> onLeave) {
+        AtomicBoolean isCalled = new AtomicBoolean();
+        Consumer<Duration> once = limit -> {
+            if (!isCalled.getAndSet(true)) {
+                onLeave.accept(limit);
+            }
+        };
+        Registration own = grace.delay(once);
+        try {
+            return both(track(hosted.delayLeave(once)), own);
+        } catch (NotExecutedException e) {
+            own.close();
+            throw e;
+        }
+    }
+
+    private Registration track(Registration registration) {
+        return both(registration, holds.atEnd(registration::close));
+    }
+
+    private static Registration both(Registration first, Registration second) {
+        return () -> {
+            first.close();
+            second.close();
+        };
+    }
+
+    /** Forwards the calls of the group, a messenger, or a model. */
+    private final class Handler implements InvocationHandler {
+        private final Object target;
+
+        Handler(Object target) {
+            this.target = target;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // The parameter of delayLeave.
+        public @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws Throwable {
+            Object[] arguments = given == null ? new Object[0] : given;
+            if (method.getDeclaringClass() == Object.class) {
+                return method.getName().equals("equals") ? self == arguments[0] : method.invoke(target);
+            }
+            if (!(target instanceof Group)) {
+                return request(self, method, arguments);
+            }
+            return switch (method.getName()) {
+                case "state" -> holds.hasEnded() ? Group.State.LEFT : hosted.state();
+                case "stateDetail" -> holds.hasEnded() ? refusal.detail() : hosted.stateDetail();
+                case "status" -> status();
+                case "listen" -> listen((GroupListener) arguments[0]);
+                case "delayLeave" -> delayLeave((Consumer<Duration>) arguments[0]);
+                case "get" -> model(hosted.get((Class<?>) arguments[0]));
+                case "subject" ->
+                    wrap(hosted.subject((String) arguments[0]), Group.class.getClassLoader(), Messenger.class);
+                default ->
+                    method.getReturnType() == CompletableFuture.class
+                            ? request(self, method, arguments)
+                            : forward(self, method, arguments);
+            };
+        }
+
+        private @Nullable Object request(Object self, Method method, Object[] arguments) throws Throwable {
+            if (holds.hasEnded()) {
+                if (method.getReturnType() == CompletableFuture.class) {
+                    return ValueFuture.failed(refusal);
+                }
+                throw refusal.exception();
+            }
+            Object result = forward(self, method, arguments);
+            if (method.getReturnType() == Registration.class && result instanceof Registration registration) {
+                return track(registration);
+            }
+            if (!(result instanceof CompletableFuture<?> future)) {
+                holds.received(target, arguments, result);
+            } else if (!(target instanceof Messenger)) {
+                var unused = future.thenAccept(value -> holds.received(target, arguments, value));
+                if (WAITING.contains(method.getName())) {
+                    withdrawAtEnd(future);
+                }
+            }
+            return result;
+        }
+
+        private <T> void withdrawAtEnd(CompletableFuture<T> future) {
+            Registration pending = holds.atEnd(() -> {
+                Outcome.Unknown<T> unknown = new Outcome.Unknown<>(refusal.detail());
+                Outcome.of(future).complete(unknown);
+                // Not every future is a view of its outcome.
+                future.completeExceptionally(unknown.exception());
+            });
+            var unused = future.whenComplete((value, failure) -> pending.close());
+        }
+
+        /** Default methods run on the facade, so that the builders and proxies that they return use it too. */
+        private @Nullable Object forward(Object self, Method method, Object[] arguments) throws Throwable {
+            if (Proxy.isProxyClass(target.getClass())) {
+                return Proxy.getInvocationHandler(target).invoke(self, method, arguments);
+            }
+            try {
+                return method.isDefault()
+                        ? InvocationHandler.invokeDefault(self, method, arguments)
+                        : method.invoke(target, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause() == null ? e : e.getCause();
+            }
+        }
+    }
+}

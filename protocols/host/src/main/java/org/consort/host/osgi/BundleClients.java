@@ -1,0 +1,121 @@
+package org.consort.host.osgi;
+
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.consort.Group;
+import org.consort.host.ConsortNode;
+import org.consort.host.GroupClient;
+import org.consort.spi.Blocking;
+import org.consort.spi.ThreadRole;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.ServiceFactory;
+import org.osgi.framework.ServiceRegistration;
+
+/**
+ * Gives each bundle its own {@link GroupClient}s, and closes them when the bundle has released all services of the node. The framework releases
+ * them when the bundle stops, or fails to start. Thread-safe.
+ */
+final class BundleClients {
+
+    /** A bundle with the value {@code node} holds things for others. For example, the locks of HTTP clients must survive a restart of the server. */
+    private static final String HEADER = "Consort-Holds";
+
+    private final Map<Bundle, User> users = new HashMap<>();
+    private final BooleanSupplier isStopping;
+
+    BundleClients(BooleanSupplier isStopping) {
+        this.isStopping = isStopping;
+    }
+
+    /** Returns a service. Its object is made for each bundle, from the function that gives that bundle's facade of a group. */
+    ServiceFactory<Object> service(Function<UnaryOperator<Group>, Object> create) {
+        return new ServiceFactory<>() {
+            @Override
+            public Object getService(Bundle bundle, ServiceRegistration<Object> registration) {
+                return create.apply(
+                        "node".equals(bundle.getHeaders("").get(HEADER))
+                                ? UnaryOperator.identity()
+                                : acquire(bundle)::facade);
+            }
+
+            @Override
+            public void ungetService(Bundle bundle, ServiceRegistration<Object> registration, Object service) {
+                close(release(bundle));
+            }
+        };
+    }
+
+    /**
+     * Returns the service of a model. The framework hides a service from everybody if its factory can't load its type, and the host does not import
+     * the models' packages. So this factory has a class loader that knows the type.
+     */
+    Object model(Group group, Class<?> type) {
+        ServiceFactory<Object> factory = service(facade -> facade.apply(group).get(type));
+        ClassLoader loader = new ClassLoader(ServiceFactory.class.getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                return name.equals(type.getName()) ? type : super.loadClass(name, resolve);
+            }
+        };
+        return Proxy.newProxyInstance(
+                loader,
+                new Class<?>[] {ServiceFactory.class},
+                (self, method, arguments) -> method.invoke(factory, arguments));
+    }
+
+    /** The node is about to leave this group. That ends the holds of all bundles, within one grace period. */
+    synchronized void leaving(Group group) {
+        users.values().forEach(user -> user.clients.remove(group));
+    }
+
+    private synchronized User acquire(Bundle bundle) {
+        User user = users.computeIfAbsent(bundle, User::new);
+        user.services++;
+        return user;
+    }
+
+    private synchronized Map<Group, GroupClient> release(Bundle bundle) {
+        User user = users.get(bundle);
+        if (user == null || --user.services > 0) {
+            return Map.of();
+        }
+        users.remove(bundle);
+        return Map.copyOf(user.clients);
+    }
+
+    /** Waits if it can, so that the bundle's next version can register the same receivers and handlers. */
+    private void close(Map<Group, GroupClient> clients) {
+        Map<Group, CompletableFuture<Void>> closed = new HashMap<>();
+        clients.forEach((group, client) -> closed.put(group, client.close()));
+        if (!isStopping.getAsBoolean() && !ThreadRole.CALLBACK.isCurrent() && !ThreadRole.EVENT_LOOP.isCurrent()) {
+            closed.forEach(
+                    (group, future) -> Blocking.awaitUninterruptibly(future, ConsortNode.leaveLimitNanos(group)));
+        }
+    }
+
+    private final class User {
+        private final String name;
+        private final Map<Group, GroupClient> clients = new HashMap<>();
+        private int services;
+
+        User(Bundle bundle) {
+            this.name = "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion();
+        }
+
+        Group facade(Group group) {
+            synchronized (BundleClients.this) {
+                if (services == 0) {
+                    throw new IllegalStateException(name + " has stopped, or has released the node's service");
+                }
+                clients.keySet().removeIf(each -> each.state() == Group.State.LEFT);
+                return clients.computeIfAbsent(group, same -> new GroupClient(group, name))
+                        .group();
+            }
+        }
+    }
+}
