@@ -89,6 +89,8 @@
     <jazzer.version>0.25.1</jazzer.version>
     <junit.version>6.1.3</junit.version>
     <netty.version>4.2.18.Final</netty.version>
+    <!-- What Spring Boot 3.5 selects. The full tier tests the TCP transport on it too. -->
+    <netty41.version>4.1.135.Final</netty41.version>
     <slf4j.version>2.0.20</slf4j.version>
     <argLine/>
     <jvm.flags/>
@@ -575,6 +577,10 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
+          <configuration>
+            <!-- The sources have no module descriptors, although the jars do. -->
+            <legacyMode>true</legacyMode>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -1004,6 +1010,42 @@ Consort-Holds: node
                 <configuration>
                   <skip>${maven.deploy.skip}</skip>
                   <bestPractices>true</bestPractices>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Added to the finished jar, so that the compiler, bnd and the tests keep using the class path. ModulePathTest checks it. -->
+      <id>module-descriptor</id>
+      <activation>
+        <file>
+          <exists>src/main/module/module-info.java</exists>
+        </file>
+      </activation>
+      <properties>
+        <!-- ModiTect refuses a jar that has its descriptor from an earlier build. -->
+        <maven.jar.forceCreation>true</maven.jar.forceCreation>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.moditect</groupId>
+            <artifactId>moditect-maven-plugin</artifactId>
+            <version>1.2.2.Final</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>add-module-info</goal>
+                </goals>
+                <configuration>
+                  <overwriteExistingFiles>true</overwriteExistingFiles>
+                  <module>
+                    <moduleInfoFile>src/main/module/module-info.java</moduleInfoFile>
+                  </module>
                 </configuration>
               </execution>
             </executions>

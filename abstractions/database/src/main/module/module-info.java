@@ -1,0 +1,8 @@
+module org.consort.database {
+    requires org.consort.api;
+    requires org.consort.models;
+    requires static org.jspecify;
+
+    provides org.consort.spi.model.ModelFactory with
+            org.consort.database.machine.DatabaseFactory;
+}

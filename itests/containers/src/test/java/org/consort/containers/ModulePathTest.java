@@ -1,0 +1,118 @@
+package org.consort.containers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.module.Configuration;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ResolvedModule;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.jar.JarFile;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The jars of a plain application, as named modules. */
+class ModulePathTest {
+
+    private static List<Path> jars() throws IOException {
+        try (Stream<Path> files = Files.walk(ConsortScript.distribution())) {
+            return files.filter(file -> file.toString()
+                            .matches(".*/(bundles/[34]/consort-(?!deployer)|lib/(netty|slf4j|aeron|agrona))[^/]*jar"))
+                    .toList();
+        }
+    }
+
+    /** The compiler does not see the descriptors, but bnd knows which packages the classes use. */
+    @Test
+    void each_module_can_read_the_packages_that_it_uses() throws IOException {
+        Configuration all = Configuration.empty()
+                .resolveAndBind(
+                        ModuleFinder.of(jars().toArray(Path[]::new)),
+                        ModuleFinder.ofSystem(),
+                        Set.of("org.consort.objects"));
+        List<ResolvedModule> ours = all.modules().stream()
+                .filter(each -> each.name().startsWith("org.consort"))
+                .toList();
+        assertEquals(
+                jars().stream()
+                        .filter(jar -> jar.getFileName().toString().startsWith("consort-"))
+                        .count(),
+                ours.size());
+        for (ResolvedModule module : ours) {
+            assertFalse(module.reference().descriptor().isAutomatic(), module.name());
+            Set<String> readable = new HashSet<>(module.reference().descriptor().packages());
+            module.reads().stream().map(other -> other.reference().descriptor()).forEach(other -> {
+                other.exports().forEach(exported -> readable.add(exported.source()));
+                readable.addAll(other.isAutomatic() ? other.packages() : Set.of());
+            });
+            try (JarFile jar =
+                    new JarFile(new File(module.reference().location().orElseThrow()))) {
+                String imports = jar.getManifest().getMainAttributes().getValue("Import-Package");
+                for (String used : imports.replaceAll("\"[^\"]*\"", "")
+                        .replaceAll(";[^,]*", "")
+                        .split(",", -1)) {
+                    assertTrue(
+                            used.startsWith("org.osgi.") || readable.contains(used),
+                            module.name() + " can't read " + used);
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void an_application_runs_without_flags(@TempDir Path folder) throws Exception {
+        Path descriptor = Files.writeString(
+                folder.resolve("module-info.java"), "module shop { requires org.consort.objects; opens shop; }");
+        Path source = Files.writeString(folder.resolve("Shop.java"), """
+                package shop;
+                import org.consort.*;
+                public class Shop {
+                    record Item(int count) {}
+                    public static void main(String[] args) {
+                        try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "0"))) {
+                            Group group = node.join(GroupSettings.named("shop").protocol("quorum").with("quorum.storage", "durable"));
+                            var stock = org.consort.objects.DistributedMap.of(group, "stock", String.class, Item.class);
+                            stock.put("chairs", new Item(12));
+                            System.out.println(stock.get("chairs"));
+                        }
+                    }
+                }
+                """);
+        String path = String.join(
+                File.pathSeparator, jars().stream().map(Path::toString).toList());
+        String classes = folder.resolve("classes").toString();
+        assertEquals(
+                0,
+                ToolProvider.findFirst("javac")
+                        .orElseThrow()
+                        .run(
+                                System.out,
+                                System.err,
+                                "-proc:none",
+                                "-p",
+                                path,
+                                "-d",
+                                classes,
+                                descriptor.toString(),
+                                source.toString()));
+        ProcessBuilder java = new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-Dconsort.data=" + folder,
+                "-p",
+                path + File.pathSeparator + classes,
+                "-m",
+                "shop/shop.Shop");
+        ConsortScript.run(java, folder.resolve("output"), 60).expect(0).says("Item[count=12]");
+    }
+}

@@ -1,0 +1,22 @@
+module org.consort.host {
+    requires org.consort.api;
+    requires org.slf4j;
+    requires java.management;
+    requires static jdk.management;
+    requires static jdk.jfr;
+    requires static org.jspecify;
+
+    // Not an API. consort-junit and consort-testkit use these, usually from the class path.
+    exports org.consort.host;
+    exports org.consort.host.models;
+    exports org.consort.host.modules;
+    exports org.consort.host.runtime;
+    exports org.consort.host.security;
+
+    uses org.consort.spi.model.ModelFactory;
+    uses org.consort.spi.protocol.ProtocolFactory;
+    uses org.consort.spi.transport.TransportFactory;
+
+    provides org.consort.spi.NodeFactory with
+            org.consort.host.JvmNodeFactory;
+}

@@ -1,0 +1,7 @@
+module org.consort.quorum {
+    requires org.consort.api;
+    requires static org.jspecify;
+
+    provides org.consort.spi.protocol.ProtocolFactory with
+            org.consort.quorum.QuorumFactory;
+}

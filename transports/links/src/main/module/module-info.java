@@ -1,0 +1,8 @@
+module org.consort.links {
+    requires transitive org.consort.api;
+    requires org.slf4j;
+    requires static org.jspecify;
+
+    exports org.consort.links;
+    exports org.consort.links.handshake;
+}
