@@ -91,7 +91,65 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
+        <configuration>
+          <bnd><![CDATA[
+Import-Package: !org.jspecify.*, io.netty.*;version="[4.1,5)", *
+]]></bnd>
+        </configuration>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>netty-4.1</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <reportNameSuffix>netty-4.1</reportNameSuffix>
+                  <includes>
+                    <include>NettyVersionTest, NioContractTest, TlsContractTest</include>
+                  </includes>
+                  <systemPropertyVariables>
+                    <consort.netty>4.1</consort.netty>
+                    <consort.scale>0.05</consort.scale>
+                  </systemPropertyVariables>
+                  <classpathDependencyExcludes>
+                    <exclude>io.netty:netty-common</exclude>
+                    <exclude>io.netty:netty-buffer</exclude>
+                    <exclude>io.netty:netty-resolver</exclude>
+                    <exclude>io.netty:netty-codec*</exclude>
+                    <exclude>io.netty:netty-handler</exclude>
+                    <exclude>io.netty:netty-transport*</exclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-handler</artifactId>
+                      <version>${netty41.version}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-transport-native-epoll</artifactId>
+                      <version>${netty41.version}</version>
+                      <classifier>linux-x86_64</classifier>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

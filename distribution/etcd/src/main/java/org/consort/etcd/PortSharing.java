@@ -10,9 +10,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -71,9 +70,9 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     }
 
     /** Creates the one event loop. gRPC registers each connection that it gets, but these already are registered. */
+    @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement.
     static EventLoopGroup newEventLoop() {
-        return new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("consort-etcd", true), NioIoHandler.newFactory()) {
+        return new NioEventLoopGroup(1, new DefaultThreadFactory("consort-etcd", true)) {
             @Override
             public ChannelFuture register(Channel channel) {
                 return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);

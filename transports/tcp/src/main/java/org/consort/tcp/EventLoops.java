@@ -1,7 +1,6 @@
 package org.consort.tcp;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,7 +40,7 @@ final class EventLoops {
 
     private EventLoop loop(TcpSettings settings, String name) {
         ThreadFactory factory = task -> thread(task, name);
-        return new SingleThreadIoEventLoop(null, factory, settings.io().handlers());
+        return settings.io().newLoop(factory);
     }
 
     private synchronized Thread thread(Runnable task, String name) {

@@ -1,22 +1,24 @@
 package org.consort.tcp;
 
 import io.netty.channel.ChannelOption;
-import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDomainSocketChannelConfig;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.LeakPresenceDetector.AllocationProhibitedException;
-import java.lang.invoke.MethodHandles;
-import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadFactory;
 import org.consort.links.NetworkErrors;
 
 /** The API by which the operating system reports that sockets are ready. */
@@ -55,18 +57,38 @@ enum IoBackend {
      * milliseconds, and that would be on the thread on which a group is just recovering from a crash.
      */
     static void preloadClasses() {
+        load(NetworkErrors.class.getName());
+        load(EpollDomainSocketChannelConfig.class.getName());
+        load("io.netty.util.LeakPresenceDetector$AllocationProhibitedException");
+    }
+
+    /** Creates an event loop. Netty 4.1 has them only in groups, so there its global executor outlives the loop by a second. */
+    @SuppressWarnings("deprecation") // Since Netty 4.2.
+    EventLoop newLoop(ThreadFactory threads) {
+        if (load("io.netty.channel.SingleThreadIoEventLoop")) {
+            return Netty42.newLoop(this, threads);
+        }
+        // Only the interface's next() has the same return type in both versions.
+        EventLoopGroup group = this == EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+        return group.next();
+    }
+
+    /** Returns false if this version of Netty lacks the class. */
+    private static boolean load(String name) {
         try {
-            for (Class<?> later : List.of(
-                    NetworkErrors.class, EpollDomainSocketChannelConfig.class, AllocationProhibitedException.class)) {
-                MethodHandles.lookup().ensureInitialized(later);
-            }
-        } catch (IllegalAccessException e) {
-            throw new AssertionError("public classes", e);
+            Class.forName(name, true, IoBackend.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException e) {
+            return false;
         }
     }
 
-    IoHandlerFactory handlers() {
-        return this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    /** The only code that may use what Netty 4.1 lacks. */
+    private static final class Netty42 {
+        static EventLoop newLoop(IoBackend io, ThreadFactory threads) {
+            return new SingleThreadIoEventLoop(
+                    null, threads, io == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+        }
     }
 
     /**

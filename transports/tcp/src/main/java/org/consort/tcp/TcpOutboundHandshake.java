@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class TcpOutboundHandshake extends OutboundHandshake {
 
     private static final int RESPONSE_READ_BYTES = 256;
+
+    @SuppressWarnings("deprecation") // Netty 4.1 has only this name.
+    private static final ChannelOption<RecvByteBufAllocator> READ_BUFFERS = ChannelOption.RCVBUF_ALLOCATOR;
 
     /** TCP itself would try again after ever longer pauses. */
     private static final int CONNECT_MILLIS = 1_000;
@@ -54,7 +58,7 @@ final class TcpOutboundHandshake extends OutboundHandshake {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.ALLOCATOR, transportContext.memory())
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(RESPONSE_READ_BYTES))
+                .option(READ_BUFFERS, new FixedRecvByteBufAllocator(RESPONSE_READ_BYTES))
                 .option(
                         ChannelOption.CONNECT_TIMEOUT_MILLIS,
                         Math.min(CONNECT_MILLIS, transportContext.handshakeMillis()))

@@ -1,0 +1,21 @@
+package org.consort.tcp;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.util.Version;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The full tier repeats the contracts with another class path. */
+class NettyVersionTest {
+
+    @Test
+    void the_tests_run_on_the_intended_version() {
+        for (String part : List.of("common", "buffer", "handler", "transport", "transport-classes-epoll")) {
+            Version version = Version.identify().get("netty-" + part);
+            assertTrue(
+                    version.artifactVersion().startsWith(System.getProperty("consort.netty", "4.2")),
+                    version::toString);
+        }
+    }
+}
