@@ -2,20 +2,16 @@ package org.consort.spi;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.Set;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 
-/** Reads a small text file that only its owner may access, such as passwords and secrets. */
+/** Reads a small text file with passwords or secrets. Only its owner may access it. Its group may also read it if it is provided from outside, as in Kubernetes. */
 public final class PrivateFile {
 
     private static final long LIMIT_BYTES = 64 << 10;
-    private static final Set<PosixFilePermission> OTHERS = Set.of(
-            PosixFilePermission.GROUP_READ,
-            PosixFilePermission.GROUP_WRITE,
-            PosixFilePermission.OTHERS_READ,
-            PosixFilePermission.OTHERS_WRITE);
 
     private PrivateFile() {}
 
@@ -31,14 +27,37 @@ public final class PrivateFile {
                 throw new IllegalArgumentException("the file " + file + " has more than " + LIMIT_BYTES
                         + " bytes: check that it is the right file");
             }
-            if (Files.getFileStore(file).supportsFileAttributeView("posix")
-                    && Files.getPosixFilePermissions(file).stream().anyMatch(OTHERS::contains)) {
+            Optional<String> advice = howToProtect(file);
+            if (advice.isPresent()) {
                 throw new IllegalArgumentException(
-                        "the file " + file + " can be read or changed by other users: run chmod 600 on it");
+                        "the file " + file + " can be read or changed by other users: " + advice.get());
             }
             return Files.readString(file, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
         } catch (IOException e) {
             throw new IllegalArgumentException("the file " + file + " can't be read: " + e);
         }
+    }
+
+    /** What to do about a file that others can read or change. Empty if {@link #read} accepts its permissions. */
+    public static Optional<String> howToProtect(Path file) throws IOException {
+        FileStore store = Files.getFileStore(file);
+        if (!store.supportsFileAttributeView("posix")) {
+            return Optional.empty();
+        }
+        boolean isProvided = store.isReadOnly()
+                || !Files.isWritable(file)
+                        && Files.getAttribute(file, "unix:uid").equals(0);
+        return howToProtect(file, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), isProvided);
+    }
+
+    /** A provided file is on a read-only mount, or only root can change it. */
+    static Optional<String> howToProtect(Path file, String permissions, boolean isProvided) {
+        if (permissions.matches(isProvided ? "....-.--." : "...--.--.")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                isProvided
+                        ? "provide it with mode 0440 and a group of this process. In Kubernetes, set the volume's defaultMode: 0440 and the pod's fsGroup"
+                        : "run chmod 600 " + file);
     }
 }

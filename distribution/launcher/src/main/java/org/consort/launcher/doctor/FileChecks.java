@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,16 +19,12 @@ import org.consort.host.JvmNodeFactory;
 import org.consort.host.osgi.GroupConfiguration;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.TextFile;
+import org.consort.spi.PrivateFile;
 import org.xml.sax.SAXException;
 
 /** The checks that need only the files of a home. */
 final class FileChecks {
 
-    private static final Set<PosixFilePermission> OF_OTHERS = Set.of(
-            PosixFilePermission.GROUP_READ,
-            PosixFilePermission.GROUP_WRITE,
-            PosixFilePermission.OTHERS_READ,
-            PosixFilePermission.OTHERS_WRITE);
     private static final long CLOCK_MILLIS = 2_000;
     /** A container that starts writes a few megabytes. */
     private static final long LEAST_SPACE_BYTES = 16 << 20;
@@ -174,10 +169,9 @@ final class FileChecks {
             found.add(new Finding(
                     named + (Files.exists(file) ? "you can't read" : "does not exist"),
                     "copy the file from another member, and make the container's user its owner"));
-        } else if (!key.equals("tls.keystore")
-                && Files.getFileStore(file).supportsFileAttributeView("posix")
-                && Files.getPosixFilePermissions(file).stream().anyMatch(OF_OTHERS::contains)) {
-            found.add(new Finding(named + "other users can read or change", "chmod 600 " + file));
+        } else if (!key.equals("tls.keystore")) {
+            PrivateFile.howToProtect(file)
+                    .ifPresent(advice -> found.add(new Finding(named + "other users can read or change", advice)));
         }
     }
 
