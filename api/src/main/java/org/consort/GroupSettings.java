@@ -17,10 +17,10 @@ import java.util.Map;
 public record GroupSettings(
         String name, String protocol, String transport, List<String> seeds, Map<String, String> settings) {
 
-    /** Copies the collections and checks the name. */
+    /** Copies the collections, removes spaces around the seeds, and checks the name. */
     public GroupSettings {
         Names.check("group name", name);
-        seeds = List.copyOf(seeds);
+        seeds = seeds.stream().map(String::strip).toList();
         settings = Map.copyOf(settings);
     }
 

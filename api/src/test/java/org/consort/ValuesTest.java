@@ -183,4 +183,11 @@ class ValuesTest {
     private static View view(Member... members) {
         return new View(1, 1, 1, View.Policy.MAJORITY, List.of(), 8, List.of(members));
     }
+
+    @Test
+    void spaces_around_seeds_are_ignored() {
+        assertEquals(
+                GroupSettings.named("g").seeds("a:1", "b:1"),
+                GroupSettings.named("g").seeds("a:1 ", " b:1"));
+    }
 }

@@ -120,7 +120,7 @@ public final class FeatureCommands {
         FeatureArchive read(FeatureReader reader) throws IOException {
             Path directory = session.currentDir();
             List<URI> repositories = arguments.all("--repository").stream()
-                    .flatMap(each -> Stream.of(each.split(",")))
+                    .flatMap(each -> Stream.of(each.strip().split("\\s*,\\s*")))
                     .map(each -> each.matches("\\w+:/.*")
                             ? URI.create(each)
                             : directory.resolve(each).toUri())

@@ -41,7 +41,7 @@ final class DeploymentCommand {
             return Optional.empty();
         }
         List<String> repositories = line.values("--repository").stream()
-                .flatMap(each -> List.of(each.split(",")).stream())
+                .flatMap(each -> List.of(each.strip().split("\\s*,\\s*")).stream())
                 .toList();
         return Optional.of(new FeatureZip(Path.of(file), repositories, this::print).bytes());
     }

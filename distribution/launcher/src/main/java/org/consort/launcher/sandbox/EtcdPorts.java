@@ -32,8 +32,9 @@ record EtcdPorts(List<Integer> ports) {
                             + ".cfg, so 'consort etcd' has not created it: choose another --folder")));
         }
         checkComplete(existing);
-        List<String> words = List.of(
-                option.orElse(known.isEmpty() ? USUAL : String.join(",", known)).split(",", -1));
+        List<String> words = List.of(option.orElse(known.isEmpty() ? USUAL : String.join(",", known))
+                .strip()
+                .split("\\s*,\\s*", -1));
         if (words.size() > Sandbox.MOST_MEMBERS
                 || words.stream().distinct().count() < words.size()
                 || !words.stream()
