@@ -11,7 +11,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Properties;
+import java.util.Queue;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.TextFile;
 
@@ -21,8 +23,7 @@ import org.consort.launcher.client.TextFile;
  */
 final class StartupServer implements Closeable {
 
-    /** Includes the listening channel. */
-    private static final int MOST_CHANNELS = 64;
+    private static final int MOST_CLIENTS = 64;
 
     private static final int PIECE_BYTES = 4096;
     private static final long LOOK_MILLIS = 1000;
@@ -33,6 +34,9 @@ final class StartupServer implements Closeable {
     private final Path configuration;
     private final Thread thread = new Thread(this::serveAll, "consort-startup-server");
     private final ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+
+    /** The oldest first. */
+    private final Queue<SocketChannel> clients = new ArrayDeque<>();
 
     /** Uses the address that {@code org.consort.http.cfg} configures. */
     StartupServer(Path configuration) {
@@ -95,12 +99,14 @@ final class StartupServer implements Closeable {
         }
     }
 
-    private static void admit(SocketChannel client, Selector selector) throws IOException {
-        if (selector.keys().size() < MOST_CHANNELS) {
-            client.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-        } else {
-            client.close();
+    /** The oldest connection makes room, so that idle ones can't keep a probe out. */
+    private void admit(SocketChannel client, Selector selector) throws IOException {
+        clients.removeIf(each -> !each.isOpen());
+        if (clients.size() == MOST_CLIENTS) {
+            clients.remove().close();
         }
+        clients.add(client);
+        client.configureBlocking(false).register(selector, SelectionKey.OP_READ);
     }
 
     /**

@@ -13,6 +13,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -134,6 +135,23 @@ class StartupServerTest {
                 Socket client = connect(owner.getLocalPort());
                 Socket accepted = owner.accept()) {
             assertEquals(client.getLocalPort(), accepted.getPort());
+        }
+    }
+
+    @Test
+    void idle_connections_do_not_keep_a_probe_out() throws IOException {
+        int port = freePort();
+        List<Socket> idle = new ArrayList<>();
+        try (StartupServer unused = open(configure(port))) {
+            while (idle.size() < 100) {
+                idle.add(connect(port));
+                assertTrue(ask(port, "GET /health/live HTTP/1.1").contains("200 OK"));
+            }
+            awaitEnd(idle.get(0));
+        } finally {
+            for (Socket each : idle) {
+                each.close();
+            }
         }
     }
 }
