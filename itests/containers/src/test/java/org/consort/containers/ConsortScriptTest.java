@@ -196,4 +196,29 @@ class ConsortScriptTest {
         ConsortScript.run("status", "--home", home, "--json").expect(1).says("\"running\":false");
         ConsortScript.run("shell", "--home", home, "group list").expect(1).says("not running");
     }
+
+    @Test
+    @Tag("full")
+    void every_command_has_help_and_is_completed(@TempDir Path empty) throws Exception {
+        ConsortScript.run("--version").expect(0).says("consort " + System.getProperty("consort.version"));
+        Map<String, String> noHome =
+                Map.of("CONSORT_HOME", empty.resolve("home").toString());
+        for (String command : ConsortScript.run("completion", "commands")
+                .says("upgrade\n")
+                .says("feature\n")
+                .output()
+                .lines()
+                .toList()) {
+            ConsortScript.run(noHome, command, "--help").expect(0).says("consort " + command);
+        }
+        assertFalse(Files.exists(empty.resolve("home")));
+
+        String script = """
+                eval "$("$0" completion bash)"
+                tab() { COMP_WORDS=("$0" "$@") COMP_CWORD=$#; _consort; echo "${COMPREPLY[*]}"; }
+                tab upg; tab stop --f; tab group mem
+                """;
+        ProcessBuilder bash = new ProcessBuilder("bash", "-c", script, ConsortScript.distribution() + "/bin/consort");
+        ConsortScript.run(bash, empty.resolve("output"), 60).says("upgrade\n--force\nmembers\n");
+    }
 }

@@ -25,9 +25,6 @@ public final class RemoteCommand {
     private static final String FORCE = "--force";
     private static final List<String> FOR_ALL =
             List.of("--at HOST:PORT", "--token FILE", "--home DIR", "--group GROUP", "--json", WatchOption.OPTION);
-    private static final List<String> OF_SCRIPT = List.of(
-            "create", "start", "run", "stop", "status", "shell", "doctor", "backup", "restore", "log", "sandbox",
-            "etcd", "demo", "prepare", "help");
     private static final String OPTIONS = """
             --at HOST:PORT is the address of the node's HTTP API. --token FILE contains a token, if the node requires one. The default is the node in
             --home DIR, CONSORT_HOME or the distribution. GROUP is optional if the node is in only one group. --json prints the raw response.
@@ -85,7 +82,9 @@ public final class RemoteCommand {
     }
 
     private static String nearestVerb(String verb) {
-        List<String> all = new ArrayList<>(OF_SCRIPT);
+        // The script passes the commands of its table.
+        List<String> all = new ArrayList<>(
+                System.getenv().getOrDefault("CONSORT_COMMANDS", "").lines().toList());
         all.addAll(CommandCatalogue.verbs());
         return NameSuggestions.to(verb, all).get(0);
     }
