@@ -22,6 +22,7 @@ import org.consort.host.submission.SubmissionQueue;
 import org.consort.host.wire.Entries;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Settings;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
@@ -44,7 +45,8 @@ public final class OfflineModel {
                 Group.class,
                 Map.of("name", saved.group(), "self", head.view().oldest().id(), "state", Group.State.ACTIVE));
         Model model = factory.create(new Settings(factory.name(), Map.of()), group);
-        StateMachine machine = model.machine(inert(StateMachineContext.class, Map.of("group", group)));
+        StateMachine machine =
+                model.machine(inert(StateMachineContext.class, Map.of("group", group, "memory", MemoryBudget.NOMINAL)));
         StateMachineLookup machines = new StateMachineLookup(List.of(new StateMachineLookup.Model(
                 factory.name(), Entries.hash(factory.name()), machine, ModelVersion.of(factory))));
         check(VersionLevels.of(head).only(factory.name()), machines);
