@@ -296,6 +296,11 @@ class FixedVotersTest {
                         "a reason",
                         group -> CompletableFuture.completedFuture(group.stateDetail()),
                         outcome -> outcome.toString().contains("was forced to continue without it"))
+                .expect(
+                        "c",
+                        "a refusal",
+                        group -> group.changeStack(group.stack(), Force.IF_BLOCKED),
+                        outcome -> outcome.toString().contains("a has newer state"))
                 .start("b")
                 .pause(2_000)
                 .serves("c")

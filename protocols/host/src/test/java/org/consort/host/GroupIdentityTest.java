@@ -98,6 +98,58 @@ class GroupIdentityTest {
     }
 
     @Test
+    void members_dial_a_seed_whose_links_have_outlived_it() {
+        TestCluster cluster = new TestCluster("a");
+        cluster.settings = cluster.settings.with("suspicion.timeout.ms", "10000");
+        cluster.startAll("a", "b", "c");
+        cluster.network.run(20_000);
+        cluster.transport("a").pause();
+        cluster.network.transports.remove("at-a");
+
+        var first = cluster.start("a").joined();
+        cluster.network.await("a view", first::isDone);
+
+        assertEquals(3, first.join().size());
+    }
+
+    @Test
+    void a_seed_without_files_waits_for_members_that_have_contacted_it() {
+        TestCluster cluster = new TestCluster("a");
+        cluster.startAll("a", "b");
+        leave(cluster, "a");
+        cluster.network.refuse("at-a", "at-b");
+        Group a = cluster.start("a");
+        cluster.network.run(3_000);
+        cluster.network.refuseBoth("at-a", "at-b");
+        cluster.network.run(10_000);
+
+        assertTrue(a.stateDetail().contains("this node waits for b"), a.stateDetail());
+    }
+
+    /** A dial of c takes longer than the first seed listens. */
+    @ParameterizedTest
+    @ValueSource(longs = {5_000, 5_700, 6_400})
+    void a_node_that_is_not_a_member_finds_the_seed_before_it_founds(long downMillis) {
+        TestCluster cluster = new TestCluster("a");
+        cluster.network.dialTimeoutNanos = 2_000 * TestNetwork.MILLI;
+        cluster.startAll("a");
+        cluster.network.keepsFiles = true;
+        cluster.start("b");
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+        leave(cluster, "a");
+        leave(cluster, "b");
+        List.of("at-a", "at-b").forEach(other -> cluster.network.cutBoth("at-c", other));
+        cluster.start("b");
+        cluster.network.run(downMillis);
+
+        Group a = cluster.start("a");
+        cluster.network.run(10_000);
+
+        assertTrue(a.stateDetail().contains("this node waits for c"), a.stateDetail());
+    }
+
+    @Test
     void two_groups_that_were_founded_separately_and_have_entries_both_remain_and_say_so() {
         TestCluster cluster = new TestCluster("a", "b");
         cluster.network.cutBoth("at-a", "at-b");

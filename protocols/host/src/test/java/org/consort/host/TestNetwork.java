@@ -46,6 +46,8 @@ final class TestNetwork {
     private final Path directory;
     /** Whether nodes find their files again when they restart. */
     boolean keepsFiles;
+    /** How long it takes until a dial of a silent address fails. */
+    long dialTimeoutNanos;
 
     /** The heap of nodes that are started from now on. */
     long heapBytes = MemoryShare.NOMINAL_HEAP_BYTES;
@@ -141,6 +143,10 @@ final class TestNetwork {
 
     boolean isRefused(String from, String to) {
         return refused.contains(from + ">" + to);
+    }
+
+    void refuse(String from, String to) {
+        refused.add(from + ">" + to);
     }
 
     /** What was lost shows as broken links now. */

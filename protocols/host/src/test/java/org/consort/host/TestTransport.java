@@ -269,7 +269,9 @@ final class TestTransport implements Transport {
                 if (to.equals(address)) {
                     handler.refused(to, ConnectFailure.SELF, "this node");
                 } else if (network.isCut(address, to) || network.isCut(to, address)) {
-                    handler.refused(to, ConnectFailure.SILENT, "no answer");
+                    network.after(
+                            network.dialTimeoutNanos,
+                            () -> now(() -> handler.refused(to, ConnectFailure.SILENT, "no answer")));
                 } else if (target == null) {
                     handler.refused(to, ConnectFailure.NOBODY, "refused");
                 } else if (network.isDenied(address, to)) {

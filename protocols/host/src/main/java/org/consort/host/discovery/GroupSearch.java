@@ -40,7 +40,8 @@ public final class GroupSearch {
     private long askAgainNanos;
     private long nextRoundNanos;
     private long roundUntilNanos;
-    private long quietSinceNanos;
+    private final Set<String> contactedBy = new HashSet<>();
+    private long firstRoundNanos;
     private long nextProbeNanos = Long.MIN_VALUE;
     private Optional<MemberId> atFirstSeed = Optional.empty();
     private int rounds;
@@ -92,14 +93,23 @@ public final class GroupSearch {
         }
         if (inRound && nowNanos >= roundUntilNanos) {
             giveUpOnSilent();
+        } else if (inRound && foundDelayNanos > 0 && nowNanos >= nextProbeNanos && !seeds.roundOver()) {
+            // A silent address makes a round last longer than a restarted first seed listens.
+            nextProbeNanos = nowNanos + foundDelayNanos / PROBES_PER_DELAY;
+            firstSeed()
+                    .map(first -> first.seenFrom(paths.main().transport))
+                    .flatMap(first -> seeds.askAgain(first).or(() -> seeds.at(first)))
+                    .filter(seed -> seed.status == Status.OPEN)
+                    .ifPresent(this::greet);
         }
     }
 
     private void beginRound(long nowNanos) {
         inRound = true;
         if (rounds++ == 0) {
-            quietSinceNanos = nowNanos;
+            firstRoundNanos = nowNanos;
         }
+        nextProbeNanos = nowNanos + foundDelayNanos / PROBES_PER_DELAY;
         roundUntilNanos = nowNanos + 2 * timeoutNanos;
         asked = Optional.empty();
         if (discovery.looksUp()) {
@@ -237,10 +247,7 @@ public final class GroupSearch {
     public void probeFirstSeed(long nowNanos) {
         if (foundDelayNanos > 0 && nowNanos >= nextProbeNanos && !seeds.isFirst()) {
             nextProbeNanos = nowNanos + foundDelayNanos / PROBES_PER_DELAY;
-            if (atFirstSeed
-                    .map(peers::find)
-                    .filter(peer -> peer.member && peer.outUp && peer.isAlive())
-                    .isEmpty()) {
+            if (atFirstSeed.map(peers::find).filter(Peer::skipsProbe).isEmpty()) {
                 firstSeed().ifPresent(paths::greet);
             }
         }
@@ -260,13 +267,20 @@ public final class GroupSearch {
     }
 
     /** A member has contacted this node, which may be unable to reach it in turn. */
-    public void contacted(long nowNanos) {
-        quietSinceNanos = nowNanos;
+    public void contacted(MemberId member) {
+        if (foundDelayNanos > 0 && !discovery.looksUp() && contactedBy.size() < Seeds.LIMIT) {
+            contactedBy.add(member.name());
+        }
     }
 
-    /** Whether members that this node does not know have had the time to contact it, and none has. */
-    public boolean isQuiet(long nowNanos) {
-        return nowNanos - quietSinceNanos >= foundDelayNanos;
+    /** Names of the members that have contacted this node. They count as former members. */
+    public Set<String> contactedBy() {
+        return contactedBy;
+    }
+
+    /** Whether members that this node does not know have had the time to contact it. */
+    public boolean hasListened(long nowNanos) {
+        return nowNanos - firstRoundNanos >= foundDelayNanos;
     }
 
     // ---- addresses

@@ -26,7 +26,7 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
  */
 public final class Seeds {
 
-    private static final int LIMIT = 256;
+    static final int LIMIT = 256;
 
     /** What is known of an address in this round. */
     public enum Status {
@@ -207,7 +207,8 @@ public final class Seeds {
 
     /** No node was reached at an address. */
     void refused(String address, ConnectFailure refusal, String why) {
-        at(address).ifPresent(seed -> {
+        // An earlier dial may fail after a later one has succeeded.
+        at(address).filter(seed -> seed.id.isEmpty()).ifPresent(seed -> {
             switch (refusal) {
                 case NOBODY -> seed.update(Status.NOBODY, "nobody there");
                 case NO_SUCH_GROUP -> seed.update(Status.NOT_IN, "a node that is not in this group");
@@ -313,7 +314,7 @@ public final class Seeds {
                 .toList();
     }
 
-    /** Why the group was not found yet, for the operator: the answers, and what to correct if that is known, or else the given reason. */
+    /** Why the group was not found yet, for the operator: the answers, what to correct if that is known, and the given reason. */
     public String explain(String why) {
         String answers = Stream.concat(
                         missing.entrySet().stream(),
@@ -328,7 +329,7 @@ public final class Seeds {
                 .filter(text -> !text.isEmpty())
                 .findFirst();
         return "no member found yet: " + (answers.isEmpty() ? "no other seed" : answers) + "; " + count
-                + remedy.orElse(why);
+                + remedy.map(text -> text + "; ").orElse("") + why;
     }
 
     /**
@@ -336,7 +337,9 @@ public final class Seeds {
      * an operator who followed them all could found several groups.
      */
     public String lastResort() {
-        return all.values().stream().anyMatch(seed -> seed.status == Status.NOT_IN)
+        return quorum > 0
+                        || all.values().stream()
+                                .anyMatch(seed -> seed.status == Status.NOT_IN || !seed.remedy.isEmpty())
                 ? ". If the missing nodes never return, see 'Starting over with an empty group' in docs/operations.md"
                 : ". If the missing nodes never return, set found=always on one node; the group then starts empty, without its old state";
     }

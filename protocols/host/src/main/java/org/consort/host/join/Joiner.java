@@ -148,7 +148,7 @@ public final class Joiner {
     public void heard(Peer from, Heartbeat heartbeat, long nowNanos) {
         receiverFrom(from.id).ifPresent(coming -> coming.heard(nowNanos));
         if (heartbeat.copy().isMember() && !from.address.isEmpty()) {
-            search.contacted(nowNanos);
+            search.contacted(from.id);
             // Members contact the group's seeds. So this node can find a group that contains none of its own seeds.
             search.learn(from.path.address(from.address).seenFrom(state.mainPath().transport));
         }
@@ -345,12 +345,13 @@ public final class Joiner {
             return;
         }
         Set<String> former = state.retained().mayHaveState();
+        former.addAll(search.contactedBy());
         if (!state.stack().isInMemory()) {
             // Any configured member of a durable group may have its log, although this node's disk is empty.
             former.addAll(context.settings().staticMembers());
         }
         Set<Doubt> doubts = new HashSet<>(context.notes().doubts());
-        if (!search.isQuiet(nowNanos)) {
+        if (!search.hasListened(nowNanos)) {
             doubts.add(Doubt.UNKNOWN_MEMBERS);
         }
         Decision decision = decide(search.seeds().unheard(former, doubts));
@@ -396,7 +397,7 @@ public final class Joiner {
                     : search.seeds().founder();
         } else if (decision.action() == Action.WAIT && state.retained().index() > 0) {
             why += retainedRestart.adviceToForce();
-        } else if (decision.action() == Action.WAIT && search.isQuiet(nowNanos)) {
+        } else if (decision.action() == Action.WAIT && search.hasListened(nowNanos)) {
             why += search.seeds().lastResort();
         }
         if (retainedRestart.dueForce().isPresent()) {

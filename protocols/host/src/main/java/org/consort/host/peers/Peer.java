@@ -74,6 +74,9 @@ public final class Peer {
 
     public long slowUntilNanos = Long.MIN_VALUE;
 
+    /** If it is the first seed: how many probes were due since its last frame. */
+    private int silentProbes;
+
     public boolean reportedUp;
     public boolean reportedSuspect;
     public boolean reportedCrashed;
@@ -85,8 +88,14 @@ public final class Peer {
         this.path = path;
     }
 
+    /** A probe of the first seed is due. Returns true if a recent frame makes it unnecessary: a link can stay up after a loss of power. */
+    public boolean skipsProbe() {
+        return member && outUp && isAlive() && silentProbes++ < 2;
+    }
+
     /** A frame has arrived from it. */
     public void heard() {
+        silentProbes = 0;
         Sign watched = sign;
         if (watched != null) {
             watched.alive();

@@ -85,7 +85,7 @@ public final class RecoveryPolicy {
                 return new Decision(
                         Action.JOIN,
                         name,
-                        "the group is at " + name + ", and this node joins as soon as it is admitted");
+                        "the group may be at " + name + ", and this node joins as soon as it is admitted");
             } else if (force.isPresent() && !insists && copy.kind() == Kind.ACTIVE) {
                 return new Decision(
                         Action.REFUSE,

@@ -30,7 +30,7 @@ public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
                 false,
                 "this node founds the group once every other seed has answered that the group isn't"
                         + " there. A silent seed may have the group's state: bring it back"),
-        UNKNOWN_MEMBERS(false, "this node founds the group once no member has contacted it for found.delay.ms");
+        UNKNOWN_MEMBERS(false, "this node founds the group unless a member contacts it within found.delay.ms");
 
         /** If false, it matters only to a founder: a node with state knows by name who may have newer state. */
         final boolean concernsAll;

@@ -403,6 +403,11 @@ public final class GroupRecovery implements RecoveringEpoch.Owner {
         storage.leaveOlder();
     }
 
+    /** A node whose forced line has replaced the log of this node; empty if none is known. */
+    public String supersededBy() {
+        return isSeeking() ? supersededBy : "";
+    }
+
     public boolean isCatchingUp() {
         return step == Step.CATCHING_UP;
     }

@@ -140,6 +140,12 @@ public final class ForcedStackChange {
             settle(outcome, refused("this node is already forcing another change; wait for its outcome"));
             return;
         }
+        if (how != Force.EVEN_IF_ORDERING && !recovery.supersededBy().isEmpty()) {
+            settle(
+                    outcome,
+                    refused(recovery.supersededBy() + " has newer state, from a forced change: force it there"));
+            return;
+        }
         ProtocolStack stack = context.security().inner(wanted, currentTransport());
         if (!stack.transport().equals(currentTransport())) {
             settle(

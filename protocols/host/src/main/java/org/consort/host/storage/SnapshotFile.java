@@ -92,7 +92,12 @@ public final class SnapshotFile {
     public static <T> T read(Disk disk, String file, Use<T> use) throws IOException {
         long length = check(disk, file);
         try (InputStream in = disk.open(file)) {
-            in.skipNBytes(HEADER_BYTES);
+            if (ByteBuffer.wrap(in.readNBytes(HEADER_BYTES))
+                            .order(ByteOrder.LITTLE_ENDIAN)
+                            .getLong()
+                    != MAGIC) {
+                throw new IOException(file + " has the format of another version of Consort: use that version");
+            }
             return use.read(new Limited(in, length));
         }
     }

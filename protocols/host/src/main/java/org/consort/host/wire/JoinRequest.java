@@ -31,7 +31,7 @@ public record JoinRequest(
         LogPosition position) {
 
     /** The version of these frames. */
-    public static final int VERSION = 5;
+    public static final int VERSION = 6;
 
     /** Copies the lists. */
     public JoinRequest {
