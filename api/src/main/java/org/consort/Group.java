@@ -264,7 +264,8 @@ public interface Group extends Messenger {
     /**
      * Changes the stack of the running group: to another protocol, other settings of the same protocol, or another transport. Every member must
      * support the new stack, and over a new transport all members must be connected before anything changes. Otherwise nothing changes at any member.
-     * Submissions that were not ordered before the change are ordered once in the new epoch, and each sender's submissions stay in order.
+     * Submissions that were not ordered before the change are ordered once in the new epoch, and each sender's submissions stay in order. A change
+     * to durable storage completes when a majority of the voters has the state on disk.
      *
      * @return fails with {@link NotExecutedException} if nothing has changed, for example because a member can't run the stack, and with
      *     {@link OutcomeUnknownException} if this node left the view before it knew the outcome

@@ -222,6 +222,24 @@ class FixedVotersTest {
     }
 
     @Test
+    void a_change_to_disk_is_not_done_before_the_state_is_on_disk() {
+        ProtocolStack quorum = ProtocolStack.of("quorum");
+        CompletableFuture<Object> change = new CompletableFuture<>();
+        new Story(1, 1)
+                .then(new Fault.Restack("a", quorum.with("storage", "memory")))
+                .then(new Fault.DiskFull("a", 750), 10)
+                .expect(
+                        "a",
+                        "no result yet",
+                        group -> group.changeStack(quorum.with("storage", "durable"))
+                                .thenAccept(change::complete),
+                        outcome -> !outcome.isDone())
+                .serves("a")
+                .expect("a", "a result", group -> change, Outcome::isDone)
+                .run();
+    }
+
+    @Test
     void the_only_voter_can_leave_its_learners() {
         new Story(2, 3)
                 .changes("a", "b c", "")

@@ -80,6 +80,9 @@ public final class StackChange implements MembershipListener {
     /** The network path that this member was on when it made each of its undecided proposals. */
     private final Map<Long, String> proposedOver = new HashMap<>();
 
+    /** The results of changes from memory to disk, by token, until the first entry of the new epoch shows that the state is on disk. */
+    private final Map<Long, Outcome<StackChangeResult>> unstored = new HashMap<>();
+
     private StackEntry.@Nullable Answer unsent;
     /** Number of the view in which an answer is due; 0 if none is. */
     private long owedFor;
@@ -167,6 +170,8 @@ public final class StackChange implements MembershipListener {
 
     /** The log has an entry that {@code origin} submitted. The payload is borrowed. */
     public void entry(ByteReader in, Member origin, long index) {
+        unstored.forEach(this::conclude);
+        unstored.clear();
         try {
             applyEntry(StackEntry.read(in), origin, index);
         } catch (MalformedException e) {
@@ -375,12 +380,16 @@ public final class StackChange implements MembershipListener {
         // No vote waits for this answer. It is the first entry of the new epoch, and so shows that the stack works.
         unsent = new StackEntry.Answer(change.token(), state.view().number(), true, "");
         context.counters().add(Count.STACK_CHANGES);
+        boolean wasDurable = state.isDurable();
         membership.beginEpoch(migrates ? Cause.MIGRATED : Cause.VOTED, nowNanos);
-        conclude(
-                change.token(),
-                new Outcome.Done<>(
-                        Receipt.NONE,
-                        new StackChangeResult(epoch, lastIndex, state.view().line(), List.of())));
+        Outcome<StackChangeResult> done = new Outcome.Done<>(
+                Receipt.NONE,
+                new StackChangeResult(epoch, lastIndex, state.view().line(), List.of()));
+        if (state.isDurable() && !wasDurable) {
+            unstored.put(change.token(), done);
+        } else {
+            conclude(change.token(), done);
+        }
     }
 
     /** The stack that was prepared for the vote, if that can still be used: its bundle may be about to be removed. */
@@ -407,6 +416,10 @@ public final class StackChange implements MembershipListener {
 
     /** The pending proposal is void, since another stack was forced. This node's proposals that are not in the log yet enter it later. */
     void forget() {
+        unstored.keySet()
+                .forEach(token -> conclude(
+                        token, new Outcome.Unknown<>("the group was forced to continue before its state was on disk")));
+        unstored.clear();
         Optional<Long> fallen = vote.pending()
                 .map(StackEntry.Proposal::token)
                 .or(() -> vote.decided().map(made -> made.token()));
