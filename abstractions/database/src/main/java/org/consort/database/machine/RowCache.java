@@ -14,6 +14,9 @@ final class RowCache {
     /** A row may be in any slot of its set. With one slot, a third of 25,000 rows would evict each other. */
     private static final int WAYS = 8;
 
+    /** The key of a deleted row stays here, outside the memory budget. */
+    private static final int KEY_LIMIT_BYTES = 128;
+
     private final @Nullable RowVersions[] slots = new RowVersions[SLOTS];
 
     /** The upper half of each slot's hash, so that a search need not load the other rows of the set. */
@@ -32,7 +35,7 @@ final class RowCache {
             }
         }
         RowVersions versions = table.versions(key);
-        if (versions != null) {
+        if (versions != null && key.length <= KEY_LIMIT_BYTES) {
             // The oldest row of the set leaves it.
             System.arraycopy(slots, first, slots, first + 1, WAYS - 1);
             System.arraycopy(tags, first, tags, first + 1, WAYS - 1);

@@ -237,6 +237,7 @@ final class RowStore {
         RowVersions marker = table.versions(anyKey);
         append(RowVersion.tombstone(marker == null ? table.make(anyKey) : marker, RowVersion.DROPPED, at));
         publish(at);
+        history.dropping(table);
         heapBytes -= table.heapBytes();
         cache.clear();
         expiring.forget(table);

@@ -218,6 +218,15 @@ final class WriteHistory {
         return pin;
     }
 
+    /** A snapshot keeps all rows of a table that is dropped while it is open. Group's thread. */
+    void dropping(Table table) {
+        for (Pin pin : pins) {
+            if (table.created <= pin.revision()) {
+                pin.kept().accept(table.heapBytes());
+            }
+        }
+    }
+
     void unpin(Pin pin) {
         pins.remove(pin);
     }
@@ -291,7 +300,12 @@ final class WriteHistory {
             }
             prune(version);
             retained.remove(version.versions);
-            retained.put(version.versions, version);
+            if (version.previous == null && !isPinned(version.revision, version.revision)) {
+                // Otherwise a pin would keep every key and every table that comes and goes after it.
+                forget(version);
+            } else {
+                retained.put(version.versions, version);
+            }
         }
     }
 

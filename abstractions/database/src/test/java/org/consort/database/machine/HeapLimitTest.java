@@ -83,8 +83,22 @@ class HeapLimitTest {
         fill();
         assertEquals(store().heapBytes(), kept.get());
 
+        long overwritten = kept.get();
+        node.entry(RequestCodec.drop("t"));
+        assertEquals(2 * overwritten, kept.get());
+
         snapshot.close();
         assertEquals(0, kept.get());
+    }
+
+    @Test
+    void an_open_snapshot_keeps_no_rows_that_are_newer() {
+        StateSnapshot snapshot = new StateSnapshot(node.machine.state(), 0, null, MemoryBudget.NOMINAL);
+        fill();
+        node.entry(RequestCodec.delete("t", Key.of(0)));
+        node.entry(RequestCodec.compact(store().revision()));
+        assertEquals(0, store().history().retained());
+        snapshot.close();
     }
 
     private void fill() {

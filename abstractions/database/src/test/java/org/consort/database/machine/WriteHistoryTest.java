@@ -61,6 +61,9 @@ class WriteHistoryTest {
 
     @Test
     void what_a_snapshot_leaves_behind_is_forgotten_bit_by_bit() {
+        for (int row = 0; row < 1_000; row++) {
+            write(ByteBuffer.allocate(4).putInt(row).array());
+        }
         try (DatabaseSnapshot reading = database.snapshot()) {
             for (int round = 0; round < 2; round++) {
                 for (int row = 0; row < 1_000; row++) {
